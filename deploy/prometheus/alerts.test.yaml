@@ -404,6 +404,40 @@ tests:
               runbook: docs/operating/BACKUP.md#findings
   - interval: 1m
     input_series:
+      - {series: 'quorate_backup_damaged{instance="n1"}', values: '2x20'}
+      - {series: 'quorate_backup_key_missing{instance="n1"}', values: '2x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateBackupUnusable
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: '4 backups are damaged, or lack their key'
+              runbook: docs/operating/BACKUP.md#findings
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_backup_archive_losses{instance="n1"}', values: '2x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateArchiveDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: '2 files of the archive are damaged or missing'
+              runbook: docs/operating/BACKUP.md#findings
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_backup_lagging_tenants{instance="n1"}', values: '2x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateRestorePointOld
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'The newest changes of 2 tenants are not restorable'
+              runbook: docs/operating/BACKUP.md#findings
+  - interval: 1m
+    input_series:
       - {series: 'quorate_backup_archive_lag_seconds{instance="n1"}', values: '1000x20'}
     alert_rule_test:
       - eval_time: 15m

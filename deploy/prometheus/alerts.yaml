@@ -226,6 +226,27 @@ groups:
         annotations:
           summary: 'The last scheduled backup of {{ $value }} tenants failed'
           runbook: docs/operating/BACKUP.md#findings
+      - alert: QuorateBackupUnusable
+        expr: 'max by (cluster, namespace) (quorate_backup_damaged + quorate_backup_key_missing) > 0'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} backups are damaged, or lack their key'
+          runbook: docs/operating/BACKUP.md#findings
+      - alert: QuorateArchiveDamaged
+        expr: 'max by (cluster, namespace) (quorate_backup_archive_losses) > 0'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} files of the archive are damaged or missing'
+          runbook: docs/operating/BACKUP.md#findings
+      - alert: QuorateRestorePointOld
+        expr: 'max by (cluster, namespace) (quorate_backup_lagging_tenants) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The newest changes of {{ $value }} tenants are not restorable'
+          runbook: docs/operating/BACKUP.md#findings
       - alert: QuorateArchiveBehind
         expr: 'max by (cluster, namespace) (quorate_backup_archive_lag_seconds) > 900'
         for: 5m

@@ -143,11 +143,10 @@ export function scheduleAction(owned, scopes, present) {
             ]),
       ].map((field) => ({ ...field, applies: (/** @type {Record<string, any>} */ { older }) => !!older })),
       {
-        label: 'Test-restore each backup',
+        label: 'Test each backup',
         member: 'trial',
         kind: 'check',
         value: present?.trial ? 'true' : '',
-        applies: ({ tenant = only }) => isTenant(tenant),
       },
       priorityField(owned, present?.priority),
     ],
@@ -168,7 +167,7 @@ export function scheduleAction(owned, scopes, present) {
       const rules = Object.entries({ ...defaults, ...members })
         .filter(([name]) => name !== 'trial')
         .map(([name, value]) => [name.replace('_', '-'), String(value)]);
-      const trial = groupOf(tenant) ? '' : ` --${members.trial ? '' : 'no-'}try`;
+      const trial = ` --${members.trial ? '' : 'no-'}try`;
       return {
         cli: `quorate backup schedule ${scheduleArgument(tenant)}${options(Object.fromEntries(rules))}${trial}`,
         curl: curl('PUT', schedulePath(tenant), { ...within, ...members }, headers),
@@ -318,7 +317,7 @@ export function backupAction(kind, backup, owned) {
         method: 'POST',
         path: `${path}:try`,
         body: {},
-        effect: 'It is restored into a tenant that nobody can use, compared, and deleted.',
+        effect: 'Every key is decrypted and decoded, as in a restore. No key is written.',
         fields: [priorityField(owned)],
         commands: (members) => ({
           cli: `quorate backup try ${backup}${options(members)}`,

@@ -23,9 +23,14 @@ function lastTest(backup, restores) {
   return restores.find((one) => one.trial && one.target === `backup/${backup.backup_id}`);
 }
 
-/** The result of its last test restore. @param {Backup} backup @param {Job[]} restores */
-export function testResult(backup, restores) {
+/**
+ * The result of its last test. The status also knows of damage that no test has found, and outlasts the jobs.
+ * @param {Backup} backup @param {Job[]} restores @param {Api['BackupStatus'] | null} [status]
+ */
+export function testResult(backup, restores, status) {
   const job = lastTest(backup, restores);
+  const known = status?.backups.find((one) => one.backup_id === backup.backup_id);
+  if (known && known.state !== 'untested' && (!job || (job.state === 'ok' && known.problem))) return badge(known.state);
   return job ? badge(job.state === 'ok' ? 'passed' : job.state) : html`<small>No test on record</small>`;
 }
 

@@ -4,7 +4,7 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
-import { isPassing, request } from '../api/api.js';
+import { asApiError, isPassing, request } from '../api/api.js';
 import { fieldInput } from '../components/fields.js';
 import { bytes, dateTime, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
@@ -21,6 +21,7 @@ import {
   scheduleAction,
 } from './actions.js';
 import { backupKind, testError, testResult } from './backup-state.js';
+import { periodTable, problemList, tenantTable, testAllAction } from './restorable.js';
 import { scheduleTable } from './schedules.js';
 import { groupScope, scopeField, scopeName, scopeOf } from './scope.js';
 import './restored.js';
@@ -50,6 +51,8 @@ export class BackupsPage extends Page {
     restored: { state: true },
     schedules: { state: true },
     range: { state: true },
+    status: { state: true },
+    allTimes: { state: true },
     restores: { state: true },
     filter: { state: true },
   };
@@ -65,6 +68,10 @@ export class BackupsPage extends Page {
     this.filter = '';
     /** The times to which the chosen tenant can be restored. @type {Api['RestoreRange'] | null} */
     this.range = null;
+    /** Null until it is loaded. @type {Api['BackupStatus'] | null} */
+    this.status = null;
+    /** The status of the one tenant whose times are shown. @type {Api['BackupStatus'] | null} */
+    this.allTimes = null;
     /** The tenant whose range was requested last. @type {string | undefined} */
     this.chosen = undefined;
     /** Of an owner. @type {Api['Tenant'][]} */
@@ -97,12 +104,31 @@ export class BackupsPage extends Page {
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
       }
       await this.loadRange(this.tenants().find((name) => name === this.chosen) ?? this.tenants()[0]);
+      await this.loadStatus();
     });
     // Gateways learn of it a moment after the job has ended.
     if (this.restored.some((tenant) => tenant.name === this.expected)) this.expected = '';
     else if (this.expected && this.isConnected && (!this.problem || isPassing(this.problem))) {
       setTimeout(() => this.load(), FOLLOW_MS);
     }
+  }
+
+  /** A cluster has no status until its upgrade has finished. */
+  async loadStatus() {
+    try {
+      this.status = await request('GET', '/admin/v1/backup-status');
+    } catch (failure) {
+      if (asApiError(failure).code !== 'conflict') throw failure;
+    }
+    const shown = this.allTimes?.tenants[0].tenant;
+    if (this.session.isOwner()) this.allTimes = this.status;
+    else if (this.status?.tenants.some(({ tenant }) => tenant === shown)) await this.loadTimes(shown ?? '');
+    else this.allTimes = null;
+  }
+
+  /** @param {string} tenant */
+  async loadTimes(tenant) {
+    this.allTimes = await request('GET', `/admin/v1/backup-status?tenant=${encodeURIComponent(tenant)}`);
   }
 
   /** The tenants that have a backup. */
@@ -188,7 +214,8 @@ export class BackupsPage extends Page {
             : nothing
         }
       </div>
-      ${this.notices()} ${this.progress(this.running())} ${this.list()} ${this.times()} ${this.schedule(owned)}
+      ${this.notices()} ${this.progress(this.running())} ${this.list()} ${this.restorable()} ${this.times()}
+      ${this.schedule(owned)}
       ${repeat(
         this.restored,
         (tenant) => tenant.name,
@@ -199,7 +226,7 @@ export class BackupsPage extends Page {
 
   /** The backups and restores in progress. */
   running() {
-    return (this.overview?.jobs ?? []).filter((job) => job.target.startsWith('backup/'));
+    return (this.overview?.jobs ?? []).filter((job) => /^backup(\/|-store$)/.test(job.target));
   }
 
   /** @param {Api['Job'][]} jobs */
@@ -212,6 +239,17 @@ export class BackupsPage extends Page {
           </p>`,
       )}
     </div>`;
+  }
+
+  restorable() {
+    if (!this.status?.backups.length) return nothing;
+    const showTimes = (/** @type {string} */ tenant) => this.attempt(() => this.loadTimes(tenant));
+    return html`<div class="section-head">
+        <h2 id="restorable">What can be restored</h2>
+        ${this.session.maySnapshot() ? html`<button @click=${() => this.open(testAllAction())}>${icon('check')}Test all…</button>` : nothing}
+      </div>
+      ${problemList(this.status)} ${tenantTable(this.status, this.session.isOwner() ? null : showTimes)}
+      ${this.allTimes?.tenants[0].ranges.length ? periodTable(this.allTimes) : nothing}`;
   }
 
   times() {
@@ -284,17 +322,10 @@ export class BackupsPage extends Page {
         (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`,
         'num',
       ],
-      ['Tested', (backup) => (backup.group ? '–' : testResult(backup, this.restores))],
+      ['Tested', (backup) => testResult(backup, this.restores, this.status)],
       ['Actions', (backup) => this.actions(backup), 'actions'],
     ];
-    // A group's backup can't be test-restored.
-    const isOfGroups = backups.every((backup) => backup.group);
-    return table(
-      'backups',
-      columns.filter(([name]) => name !== 'Tested' || !isOfGroups),
-      backups,
-      { note: (backup) => testError(backup, this.restores) },
-    );
+    return table('backups', columns, backups, { note: (backup) => testError(backup, this.restores) });
   }
 
   /** @param {Backup} backup */
@@ -313,7 +344,7 @@ export class BackupsPage extends Page {
         : []),
       ...(mayRestore ? [{ label: 'Restore in place…', choose: () => this.restore(backup, restoreInPlaceAction) }] : []),
       item('verify', 'Verify'),
-      ...(backup.tenant !== 'system' ? [item('try', 'Test')] : []),
+      item('try', 'Test'),
       ...(this.session.mayOperate() || this.session.mayOwn() ? [item('delete', 'Delete')] : []),
     ]);
   }

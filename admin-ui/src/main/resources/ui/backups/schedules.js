@@ -22,7 +22,7 @@ export function scheduleTable(schedules, owned, open) {
       ['Backups of', (one) => scopeName(scopeOf(one))],
       ['When', (one) => html`${cronWords(one.cron) || html`<code>${one.cron}</code>`} ${one.time_zone}`],
       ['Next', (one) => dateTime(one.next_at)],
-      ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
+      ['Keep', (one) => one.retention + (one.trial ? '; each backup is tested' : ''), 'whole'],
       ['Priority', (one) => one.priority ?? 'normal'],
       ['Actions', (one) => (open ? buttons(one, owned, open) : nothing), 'actions'],
     ],

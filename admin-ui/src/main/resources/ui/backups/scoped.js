@@ -28,6 +28,9 @@ class ScopedBackups extends BackupsPage {
     return this.scope;
   }
 
+  /** Only the page of all backups shows the status. */
+  async loadStatus() {}
+
   tenants() {
     return super.tenants().filter((name) => name === this.scope);
   }

@@ -29,6 +29,7 @@ const STATES = {
   cancelled: { tone: 'off', icon: 'stop', words: 'Cancelled' },
   active: { tone: 'ok', icon: 'check', words: 'Active' },
   damaged: { tone: 'bad', icon: 'stop', words: 'Damaged' },
+  key_missing: { tone: 'bad', icon: 'stop', words: 'Key missing' },
   suspended: { tone: 'warn', icon: 'pause', words: 'Suspended' },
   deleted: { tone: 'off', icon: 'stop', words: 'Deleted' },
   warning: { tone: 'warn', icon: 'warn', words: 'Near quota' },

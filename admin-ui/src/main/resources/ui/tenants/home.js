@@ -110,7 +110,7 @@ class LastBackup extends Page {
         lists
           ? tiles([
               ['Last backup', last ? when(last.created_at, (span) => `${span} ago`) : 'None'],
-              ['Test restore', last ? [testResult(last, lists.restores), testError(last, lists.restores)] : '–'],
+              ['Test', last ? [testResult(last, lists.restores), testError(last, lists.restores)] : '–'],
               [
                 'Next backup',
                 next

@@ -767,4 +767,25 @@ class ClusterCommandsTest {
         .contains("the last one before " + at);
     assertThat(gateway.lastBody()).contains("\"at\":\"" + at + "\"");
   }
+
+  @Test
+  void theStatusOfBackupsShowsGapsAndFailsForALoss() {
+    gateway.staff(
+        "GET /admin/v1/backup-status?tenant=acme",
+        """
+        {"checked_at":"2027-01-01T12:00:00Z","archive":true,"complete":true,"backups":[],
+         "archive_losses":[{"problem":"a file is damaged","found_at":"2027-01-01T11:00:00Z"}],
+         "tenants":[{"tenant":"acme","tenant_id":3,"newest_at":"2027-01-01T11:59:00Z","backup_id":"b2","gaps":1,"gap_ms":3600000,"key_ids":["k1"],
+           "ranges":[{"from":"2027-01-01T03:00:00Z","to":"2027-01-01T10:00:00Z","backup_id":"b1"},
+                     {"from":"2027-01-01T11:00:00Z","to":"2027-01-01T11:59:00Z","backup_id":"b2"}]}]}
+        """);
+
+    var status = cli.run("backup", "status", "acme");
+
+    assertThat(status.out())
+        .containsPattern("acme +2027-01-01T11:59:00Z +b2 +1 \\(.*\\) +k1")
+        .containsPattern("2027-01-01T10:00:00Z +2027-01-01T11:00:00Z .* a gap");
+    assertThat(status.err()).contains("warning: a file is damaged");
+    assertThat(status.code()).isEqualTo(6);
+  }
 }

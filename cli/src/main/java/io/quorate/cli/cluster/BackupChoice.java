@@ -50,10 +50,13 @@ final class BackupChoice {
           "can't restore to a time, because the archive of changes is off (backup.archive_interval_ms); the last backup before that time is %s, which you can restore without --at"
               .formatted(backup));
     }
+    if (range.warning() != null) {
+      shell.say("warning: " + range.warning());
+    }
     shell.say(
         "Using backup "
             + backup
-            + ", the last one before "
+            + (range.warning() == null ? ", the last one before " : ", the last usable one before ")
             + (Objects.equals(at, "latest") ? "now" : range.at()));
     return new Chosen(backup, range.tenant(), range.at());
   }

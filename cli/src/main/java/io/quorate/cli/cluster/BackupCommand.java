@@ -22,12 +22,15 @@ import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
 import io.quorate.client.admin.BackupRequests.DeleteBackup;
 import io.quorate.client.admin.BackupRequests.GetBackup;
+import io.quorate.client.admin.BackupRequests.GetBackupStatus;
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.BackupRequests.ListBackups;
 import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.TryBackup;
+import io.quorate.client.admin.BackupRequests.TryBackupStore;
 import io.quorate.client.admin.BackupRequests.VerifyBackup;
 import io.quorate.client.admin.BackupScheduleInfo;
+import io.quorate.client.admin.BackupStatus;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.StoredBackups;
@@ -61,6 +64,8 @@ public final class BackupCommand extends CommandGroup {
 
   /** A download waits for the store before each piece. */
   private static final int TRANSFER_SECONDS = 90;
+
+  private static final int STATUS_TIMEOUT_SECONDS = 60;
 
   /** The scope of a backup: a tenant, a group or the cluster. */
   static final class Scope {
@@ -356,20 +361,58 @@ public final class BackupCommand extends CommandGroup {
 
   @Command(
       name = "try",
-      header = "Test-restore a tenant's backup.",
+      header = "Test a backup of any kind, or all backups and the archive.",
       description = {
-        "Restores the backup into a temporary tenant that nobody can use, compares that tenant",
-        "with the backup, and deletes the tenant."
+        "A test decrypts and decodes every key, as a restore does, and writes to no group.",
+        "`quorate backup status` and the cluster's health show the result."
       },
-      footer = "  quorate backup try acme-20261231-3f9a1c-12")
+      footer = {"  quorate backup try acme-20261231-3f9a1c-12", "  quorate backup try --all"})
   int tryRestore(
       @Mixin ResultOptions options,
       @Mixin WaitOption waitOption,
       @Mixin PriorityOption priority,
-      @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
+      @Option(names = "--all", description = "Test all backups of this cluster, and its archive.")
+          boolean isAll,
+      @Parameters(paramLabel = "BACKUP", arity = "0..1", description = ID)
+          @Nullable String backup) {
+    UsageChecks.check(isAll == (backup == null), "name either a BACKUP, or all of them with --all");
     Admin admin = options.admin();
-    JobInfo job = admin.call(new TryBackup(backup, priority.name));
+    JobInfo job =
+        admin.call(
+            backup == null
+                ? new TryBackupStore(priority.name)
+                : new TryBackup(backup, priority.name));
     return new JobWait(shell, admin).report(options, JobCommand.table(), job, waitOption.waits);
+  }
+
+  @Command(
+      name = "status",
+      header = "Show to which times the cluster and its tenants can be restored.",
+      description = {
+        "For one tenant, it lists all restorable times and the gaps between them. The exit code is 6",
+        "if a backup or a file of the archive can't be used."
+      },
+      footer = {
+        "  quorate backup status",
+        "  quorate backup status acme",
+        "  quorate backup status --cluster"
+      })
+  int status(
+      @Mixin ResultOptions options,
+      @Option(names = "--cluster", description = "Show all times of the whole cluster.")
+          boolean isCluster,
+      @Parameters(
+              paramLabel = "TENANT",
+              arity = "0..1",
+              description = "Show all times of this tenant.")
+          @Nullable String tenant) {
+    UsageChecks.check(
+        !isCluster || tenant == null, "name either a TENANT, or the whole cluster with --cluster");
+    options.timeoutAtLeast(STATUS_TIMEOUT_SECONDS);
+    BackupStatus status =
+        options.admin().call(new GetBackupStatus(isCluster ? Principal.SYSTEM_TENANT : tenant));
+    BackupStatusText.print(shell, options, status);
+    return BackupStatusText.problems(status).isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   @Command(

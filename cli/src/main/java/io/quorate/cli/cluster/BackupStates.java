@@ -23,7 +23,7 @@ record BackupStates(List<JobInfo> restores) {
         : "manual";
   }
 
-  /** The result of the last test restore; null if none is on record. */
+  /** The result of the last test; null if none is on record. */
   @Nullable String tested(BackupInfo backup) {
     return restores.stream()
         .filter(job -> job.trial() && job.target().equals("backup/" + backup.backupId()))

@@ -61,7 +61,7 @@ final class ScheduleOptions {
   @Option(
       names = "--try",
       negatable = true,
-      description = "Test-restore each backup; --no-try disables it.")
+      description = "Test each backup; --no-try disables it.")
   @Nullable Boolean trial;
 
   @Mixin PriorityOption priority = new PriorityOption();

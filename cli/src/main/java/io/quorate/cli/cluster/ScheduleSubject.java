@@ -44,7 +44,6 @@ final class ScheduleSubject {
     if (group == null) {
       return settings;
     }
-    UsageChecks.check(!settings.trial(), "a group's backups can't be test-restored; omit --try");
     return new ScheduleGroupBackups(
         group,
         settings.cron(),
@@ -56,7 +55,8 @@ final class ScheduleSubject {
         settings.keepWithin(),
         settings.priority(),
         null,
-        null);
+        null,
+        settings.trial());
   }
 
   AdminRequest<Void> unschedule() {

@@ -6,6 +6,7 @@ import io.quorate.gateway.admin.access.IssuerActions;
 import io.quorate.gateway.admin.access.SigningKeyActions;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.backup.BackupActions;
+import io.quorate.gateway.admin.backup.BackupStatusActions;
 import io.quorate.gateway.admin.backup.DownloadActions;
 import io.quorate.gateway.admin.backup.RestoreActions;
 import io.quorate.gateway.admin.backup.RestorePreview;
@@ -99,6 +100,7 @@ public record AdminRoutes(
     ranges.mount(routes);
     new RestoreActions(backups, ranges, client, this::view).mount(routes);
     new RestorePreview(backups, client, this::view).mount(routes);
+    new BackupStatusActions(backups, client).mount(routes);
 
     new AutopilotActions(catalogs, client).mount(routes);
     new IssuerActions(catalogs, client, issuers).mount(routes);

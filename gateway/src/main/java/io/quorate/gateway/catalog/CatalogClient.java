@@ -3,6 +3,7 @@ package io.quorate.gateway.catalog;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupStatus;
 import io.quorate.gateway.catalog.CatalogCalls.Asked;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
@@ -31,6 +32,7 @@ import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.SettingsRequest;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
+import io.quorate.internal.v1.SurveyBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsageRequest;
 import io.quorate.internal.v1.TrafficReply;
@@ -264,6 +266,13 @@ public final class CatalogClient {
         .recover(
             failure -> atOtherNodes(asked, failure, catalogs.current().getNodesList().iterator()))
         .map(CatalogClient::parse);
+  }
+
+  /** What can be restored. That can be costly, so a timeout is not retried. */
+  public Future<BackupStatus> surveyBackups(SurveyBackupsRequest request, long timeoutMs) {
+    return calls
+        .ask(new Asked<>(Methods.NODE_SURVEY_BACKUPS, request, timeoutMs, false))
+        .map(reply -> ApiJson.decode(reply.getStatus(), BackupStatus.class));
   }
 
   /** Compares a backup with the current keys. That is costly, so a timeout is not retried. */

@@ -3,7 +3,10 @@ package io.quorate.gateway.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.admin.ArchiveLoss;
+import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupStatus;
 import io.quorate.gateway.admin.access.AuditRoutes;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.fake.FakeNodes;
@@ -12,6 +15,7 @@ import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.gateway.openapi.ContractClient;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
@@ -27,6 +31,7 @@ import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -601,15 +606,102 @@ final class AdminRoutesTest {
   }
 
   @Test
-  void aClustersBackupIsNotTried() {
+  void aTestWritesToNoGroupOnceAllNodesAreUpgraded() {
     addBackup("system", 0);
-    HttpResponse<String> rejected = post("/admin/v1/backups/b:try", "admin", "");
-    assertThat(rejected.statusCode()).isEqualTo(400);
-    assertThat(rejected.body())
-        .contains("backup b is not a tenant backup and can't be test-restored");
-    nodes.backups.clear();
-    addBackup("default", 16);
+    assertThat(post("/admin/v1/backups/b:try", "admin", "").body())
+        .contains("needs format level 15");
+    nodes.backups.set(0, backup("default", 16, null));
     assertThat(post("/admin/v1/backups/b:try", "admin", "").statusCode()).isEqualTo(201);
+    assertThat(nodes.changes)
+        .singleElement()
+        .matches(change -> change.getRestoreBackup().getTrial());
+
+    serveUpgraded();
+    for (BackupInfo backup :
+        List.of(
+            backup("default", 16, null), backup("system", 0, null), backup("system", 0, "g1"))) {
+      nodes.changes.clear();
+      nodes.backups.set(0, backup);
+      assertThat(post("/admin/v1/backups/b:try", "backup", "").statusCode()).isEqualTo(201);
+      assertThat(nodes.changes).singleElement().matches(CatalogChange::hasTestBackup);
+    }
+  }
+
+  private void serveUpgraded() {
+    CatalogView.Builder catalog = cluster.catalog().toBuilder();
+    catalog.getClusterBuilder().setFormatLevel(FormatLevel.OPERATIONS.number());
+    server.close();
+    serve(catalog.build());
+  }
+
+  /** Adds the damaged backup b of a tenant, and the cluster's backup from the day before. */
+  private void addDamagedBackup() {
+    serveUpgraded();
+    addBackup("default", 16);
+    String at = "2026-12-30T00:00:00Z";
+    nodes.backups.add(
+        new BackupInfo(
+            2,
+            "earlier",
+            TestCluster.ID,
+            "system",
+            0,
+            at,
+            1,
+            9,
+            false,
+            List.of(),
+            nodes.backups.get(0).tenants(),
+            null,
+            at,
+            List.of()));
+    var damaged =
+        new BackupCondition(
+            "b", BackupCondition.DAMAGED, BACKUP_AT, "b fails its checksum", List.of());
+    var loss = new ArchiveLoss("a file of g1 is damaged", BACKUP_AT);
+    nodes.backupStatus =
+        new BackupStatus(BACKUP_AT, true, List.of(), List.of(damaged), List.of(loss), true);
+  }
+
+  @Test
+  void aRestoreToATimeSkipsADamagedBackupAndSaysSo() {
+    addDamagedBackup();
+    String warning = "b fails its checksum; the restore uses the earlier backup earlier";
+
+    JsonObject range = json(send("GET", "/admin/v1/restore-range?tenant=default&at=latest"));
+    assertThat(range.getString("backup_id")).isEqualTo("earlier");
+    assertThat(range.getString("warning")).startsWith(warning);
+    assertThat(restorePlan("admin", "into", "copy", null))
+        .contains("\"backup_id\":\"earlier\"", warning, "\"obstacle\":null");
+
+    nodes.changes.clear();
+    assertThat(
+            post(
+                    "/admin/v1/restores",
+                    "admin",
+                    "{\"source\":\"default\",\"into\":\"copy\",\"at\":\"latest\"}")
+                .statusCode())
+        .isEqualTo(201);
+    assertThat(nodes.changes.get(0).getRestoreBackup().getBackupId()).isEqualTo("earlier");
+    assertThat(nodes.changes.get(0).getRestoreBackup().getWarning()).startsWith(warning);
+  }
+
+  @Test
+  void thePlanOfADamagedBackupHasAnObstacle() {
+    addDamagedBackup();
+    assertThat(post("/admin/v1/backups/b:plan-restore", "admin", "{\"into\":\"copy\"}").body())
+        .contains("\"obstacle\":\"b fails its checksum\"");
+  }
+
+  @Test
+  void onlyStaffSeeTheFilesOfTheArchive() {
+    addDamagedBackup();
+    assertThat(send(request("/admin/v1/backup-status", "viewer").GET()).body())
+        .contains("a file of g1");
+    assertThat(send(request("/admin/v1/backup-status", "owner").GET()).body())
+        .contains("\"archive_losses\":[]");
+    assertThat(send(request("/admin/v1/backup-status?tenant=system", "owner").GET()).statusCode())
+        .isEqualTo(404);
   }
 
   private HttpResponse<String> restoreCluster() {

@@ -3,6 +3,7 @@ package io.quorate.gateway.fake;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupStatus;
 import io.quorate.gateway.admin.AdminRoutes;
 import io.quorate.gateway.admin.health.ClusterProbe;
 import io.quorate.gateway.auth.Access;
@@ -35,6 +36,7 @@ import io.quorate.internal.v1.SettingsReport;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
+import io.quorate.internal.v1.SurveyBackupsReply;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.TrafficCounts;
 import io.quorate.internal.v1.TrafficReply;
@@ -90,6 +92,9 @@ public final class FakeNodes implements NodeClient {
   public volatile byte[] file = {};
 
   /** The preview of every restore in place. */
+  public volatile BackupStatus backupStatus =
+      new BackupStatus("2026-12-31T12:00:00Z", false, List.of(), List.of(), List.of(), true);
+
   public volatile RestoreDifferences differences = RestoreDifferences.getDefaultInstance();
 
   /** What calls of a method fail with. */
@@ -122,6 +127,10 @@ public final class FakeNodes implements NodeClient {
     on(Methods.NODE_DELETE_BACKUP, (node, request) -> backups());
     on(Methods.NODE_MEASURE_HISTORY, this::measureHistory);
     on(Methods.NODE_REPORT_WAITS, (node, request) -> ReportWaitsResponse.getDefaultInstance());
+    on(
+        Methods.NODE_SURVEY_BACKUPS,
+        (node, request) ->
+            SurveyBackupsReply.newBuilder().setStatus(ApiJson.encode(backupStatus)).build());
     on(Methods.NODE_PREVIEW_RESTORE, (node, request) -> differences);
     on(Methods.NODE_SCRUB, this::scrub);
     on(Methods.NODE_COMPACT, (node, request) -> compact(request.getRevision()));

@@ -136,7 +136,7 @@ public interface BackupRequests {
           @Nullable Integer keepDays,
       @Schema(minimum = 0, maximum = 1_000) @Nullable Integer keepWeeks,
       @Schema(minimum = 0, maximum = 1_000) @Nullable Integer keepMonths,
-      @Schema("Test-restore each backup into a temporary tenant and compare it") boolean trial,
+      @Schema("Test each backup") boolean trial,
       @Schema(
               value = "Also keep all backups younger than this, such as `30d`; staff only",
               format = Schema.TIME_SPAN)
@@ -247,8 +247,37 @@ public interface BackupRequests {
           @Nullable String keepWithin,
       @JobPriority @Nullable String priority,
       @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch,
-      @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch)
-      implements AdminRequest<BackupScheduleInfo> {}
+      @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch,
+      @Schema("Test each backup") boolean trial)
+      implements AdminRequest<BackupScheduleInfo> {
+    /** Creates a request without tests. */
+    public ScheduleGroupBackups(
+        String group,
+        String cron,
+        @Nullable String timeZone,
+        @Nullable Integer keep,
+        @Nullable Integer keepDays,
+        @Nullable Integer keepWeeks,
+        @Nullable Integer keepMonths,
+        @Nullable String keepWithin,
+        @Nullable String priority,
+        @Nullable String ifMatch,
+        @Nullable String ifNoneMatch) {
+      this(
+          group,
+          cron,
+          timeZone,
+          keep,
+          keepDays,
+          keepWeeks,
+          keepMonths,
+          keepWithin,
+          priority,
+          ifMatch,
+          ifNoneMatch,
+          false);
+    }
+  }
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
@@ -287,12 +316,34 @@ public interface BackupRequests {
       value = "GET /admin/v1/restore-range",
       summary = "Show to which times a tenant can be restored",
       description =
-          "It considers the backups of this cluster, and does not read the archive: a restore checks that before it writes.")
+          "It chooses among the usable backups of this cluster. `GET /admin/v1/backup-status` also examines the archive.")
   record GetRestoreRange(
       @Schema("For staff, unless the backups have only one tenant") @Nullable String tenant,
       @Schema("The time for which to choose a backup, as in `POST /admin/v1/restores`")
           @Nullable String at)
       implements AdminRequest<RestoreRange> {}
+
+  @RequiredPermission(Permission.BACKUP_VIEW)
+  @AdminRoute(
+      value = "GET /admin/v1/backup-status",
+      summary = "Show what can be restored",
+      description =
+          "It lists the files of this cluster's backups and of its archive, and adds the results of tests. Only a test"
+              + " finds every changed byte. Owners get the times that their tenant's own backups reach.")
+  record GetBackupStatus(
+      @Schema(
+              "All times of this tenant, or of the cluster for `system`; absent: the newest times of all tenants")
+          @Nullable String tenant)
+      implements AdminRequest<BackupStatus> {}
+
+  @RequiredPermission(Permission.SNAPSHOT_CREATE)
+  @AdminRoute(
+      value = "POST /admin/v1/backup-store:try",
+      summary = "Start a test of all backups of this cluster, and of its archive",
+      description =
+          "The job fails if any file can't be used. `GET /admin/v1/backup-status` then has the details.",
+      status = 201)
+  record TryBackupStore(@JobPriority @Nullable String priority) implements AdminRequest<JobInfo> {}
 
   @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(value = "GET /admin/v1/restores", summary = "List the last restores, newest first")
@@ -391,10 +442,10 @@ public interface BackupRequests {
   @RequiredPermission(Permission.BACKUP_CREATE)
   @AdminRoute(
       value = "POST /admin/v1/backups/{backup}:try",
-      summary = "Start a test restore of a tenant backup",
+      summary = "Start a test of a backup",
       description =
-          "Restores into a temporary tenant that nobody can use, compares it with the"
-              + " backup, and deletes it.",
+          "Decrypts and decodes every key, as a restore does, and compares the keys with the manifest. It"
+              + " writes to no group. The job is listed among the restores, with `trial` set.",
       status = 201)
   record TryBackup(
       @Schema(example = "default-20261231-0-1") String backup,

@@ -20,7 +20,7 @@ public record BackupScheduleInfo(
     @Schema("Backups younger than this are also kept") @Nullable String keepWithin,
     @Schema("All rules of retention in words") String retention,
     @Schema(
-            value = "Of its backups and test restores",
+            value = "Of its backups and their tests",
             values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
         String priority,
     @Nullable String etag,

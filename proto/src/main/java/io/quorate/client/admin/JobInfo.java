@@ -37,7 +37,7 @@ public record JobInfo(
     @Schema("The bytes that a running job copies, once they are known")
         @Nullable JobTransfer transfer,
     @Schema("What it does, in words that may change") String description,
-    @Schema("Whether it is a test restore, whose tenant is deleted afterwards") boolean trial,
+    @Schema("Whether it only tests a backup") boolean trial,
     @Schema(
             "What a successful restore in place has changed; null if an earlier version did a part of it")
         @Nullable RestoreChanges changes,

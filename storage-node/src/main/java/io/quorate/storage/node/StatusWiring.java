@@ -17,6 +17,7 @@ import io.quorate.storage.service.metrics.MetricsServer;
 import io.quorate.storage.service.metrics.MetricsService;
 import io.quorate.storage.service.metrics.NodeMetrics;
 import io.quorate.storage.service.metrics.NodeSampler;
+import io.quorate.storage.service.metrics.RestorabilityMetrics;
 import io.quorate.storage.service.metrics.TenantSampler;
 import io.quorate.storage.service.metrics.WorkMetrics;
 import io.quorate.storage.service.status.NodeReadiness;
@@ -85,6 +86,9 @@ final class StatusWiring {
     metrics.bindRaft(config.raft().snapshotLogBytes(), controller::missingNodes);
     metrics.bindBackups(
         process.feed::current, backups.archiver()::lagSeconds, process.clock::nowMs);
+    RestorabilityMetrics restorable =
+        new RestorabilityMetrics(process.registry, backups.surveyor(), process.clock::nowMs);
+    process.everySecond("exporting what can be restored", 0, restorable::update);
 
     local.log.onSyncStart(local.slowWrites::syncStarts);
     MetricsSampler sampler =

@@ -210,6 +210,7 @@ public final class StorageNode {
         new BackupService(controller.backups.store(), feed),
         new BackupTransferService(controller.transfers),
         controller.backups.previews(),
+        controller.backups.surveyor(),
         new PlanService(),
         controller.autopilot,
         local.raft.transport()::bind);

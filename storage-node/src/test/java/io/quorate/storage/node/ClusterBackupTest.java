@@ -320,7 +320,7 @@ class ClusterBackupTest extends BackupCalls {
             "trial",
             () ->
                 ended().stream()
-                    .filter(job -> job.getBackup().getTrial())
+                    .filter(job -> job.getBackupTest().getScheduled())
                     .findFirst()
                     .orElseThrow());
     assertThat(trial.getResult()).as(trial.getError()).isEqualTo("ok");
@@ -331,12 +331,7 @@ class ClusterBackupTest extends BackupCalls {
                 .setActor(Actor.newBuilder().setSubject("test"))
                 .setScheduleBackups(ScheduleBackupsRequest.newBuilder().setTenant("scheduled"))
                 .build());
-    TestCluster.eventually(
-        60_000,
-        "purge",
-        () ->
-            assertThat(cluster.catalog().getTenantsList())
-                .noneMatch(tenant -> tenant.getName().startsWith("trial-")));
+    assertThat(trial.getBackupTest().getTenant()).isEqualTo("scheduled");
   }
 
   private static List<JobRecord> ended() throws Exception {

@@ -7,7 +7,6 @@ import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.RestoreBackup;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.BackupRequests.RestoreInPlace;
-import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.gateway.admin.action.ActionRoutes;
@@ -56,9 +55,6 @@ public record RestoreActions(
     routes.serve(RestoreBackup.class, this::restore);
     routes.serve(RestoreInPlace.class, this::restoreInPlace);
     routes.serve(RestoreCluster.class, this::restoreCluster);
-    routes.serve(
-        TryBackup.class,
-        call -> backups.find(call, call.request().backup()).compose(backup -> trial(call, backup)));
   }
 
   private Future<JobInfo> restore(Call<RestoreBackup> call) {
@@ -81,7 +77,13 @@ public record RestoreActions(
     }
     Future<BackupInfo> found =
         named == null
-            ? ranges.choose(call.caller(), request.source(), restore.getUntilMs())
+            ? ranges
+                .choose(call.caller(), request.source(), restore.getUntilMs())
+                .map(
+                    choice -> {
+                      restore.setWarning(Objects.requireNonNullElse(choice.warning(), ""));
+                      return choice.backup();
+                    })
             : backups.find(call, named);
     return found.compose(
         backup -> {
@@ -105,26 +107,6 @@ public record RestoreActions(
 
   private long untilMs(@Nullable String at) {
     return RestoreChecks.moment(RestoreChecks.timestamp(at, backups.clusterTime().millis()));
-  }
-
-  private Future<JobInfo> trial(Call<TryBackup> call, BackupInfo backup) {
-    if (backup.group() != null) {
-      throw QuorateException.invalid(
-          "backup %s is not a tenant backup and can't be test-restored: verify it, and preview it with quorate restore plan"
-              .formatted(backup.backupId()));
-    }
-    if (backup.shards() == 0) {
-      throw QuorateException.invalid(
-          "backup %s is not a tenant backup and can't be test-restored: verify it, or restore"
-                  .formatted(backup.backupId())
-              + " one of its tenants into a new one");
-    }
-    RestoreBackupRequest.Builder trial =
-        RestoreRequests.newTenant(backup, backup.tenant(), call.caller())
-            .clearReservedGroups()
-            .setPriority(BackupActions.priority(call, call.request().priority()))
-            .setTrial(true);
-    return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(trial));
   }
 
   private Future<JobInfo> restoreInPlace(Call<RestoreInPlace> call) {
@@ -205,7 +187,7 @@ public record RestoreActions(
   }
 
   private static boolean isRestore(JobRecord job, Principal caller) {
-    return BackupJob.isRestore(job)
+    return (BackupJob.isRestore(job) || job.hasBackupTest())
         && (caller.isStaff() || Job.of(job).isVisibleTo(caller.tenantId()));
   }
 

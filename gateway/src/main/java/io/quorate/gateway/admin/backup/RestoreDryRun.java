@@ -65,7 +65,7 @@ record RestoreDryRun(
     return Future.succeededFuture(change.setRestoreBackup(restore));
   }
 
-  private static RestorePlan with(RestorePlan plan, String warning, @Nullable String obstacle) {
+  static RestorePlan with(RestorePlan plan, String warning, @Nullable String obstacle) {
     return new RestorePlan(
         plan.backupId(),
         plan.kind(),

@@ -27,7 +27,9 @@ import io.quorate.proto.plan.RestorePlanner;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,15 +44,74 @@ public record RestorePreview(
   public void mount(ActionRoutes routes) {
     routes.serve(
         PlanRestore.class,
-        call -> backups.find(call, call.request().backup()).compose(backup -> plan(call, backup)));
+        call ->
+            backups
+                .find(call, call.request().backup())
+                .compose(backup -> planIfUsable(call, backup)));
   }
 
-  private Future<RestorePlan> plan(Call<PlanRestore> call, BackupInfo backup) {
+  /** As the job would, the plan of a time replaces an unusable backup by an earlier one. */
+  private Future<RestorePlan> planIfUsable(Call<PlanRestore> call, BackupInfo named) {
+    return UnusableBackups.find(backups.catalogs().current(), client)
+        .compose(
+            unusable -> {
+              String problem = unusable.problemOf(named).orElse(null);
+              if (problem == null) {
+                return plan(call, named, named);
+              }
+              return backups
+                  .list(call.caller())
+                  .map(
+                      all ->
+                          earlier(call.request(), named, all.stream().filter(unusable::isUsable)))
+                  .compose(
+                      earlier ->
+                          plan(call, named, earlier.orElse(named))
+                              .map(
+                                  plan ->
+                                      earlier.isPresent()
+                                          ? RestoreDryRun.with(
+                                              plan, warning(plan, problem), plan.obstacle())
+                                          : RestoreDryRun.with(plan, "", problem)));
+            });
+  }
+
+  private static Optional<BackupInfo> earlier(
+      PlanRestore request, BackupInfo named, Stream<BackupInfo> usable) {
+    String source = request.target() == null ? request.source() : request.target();
+    int tenantId =
+        named.tenants().stream()
+            .filter(saved -> named.shards() > 0 || saved.name().equals(source))
+            .mapToInt(BackupInfo.Tenant::tenantId)
+            .findFirst()
+            .orElse(0);
+    return usable
+        .filter(backup -> request.at() != null && named.group() == null)
+        .filter(backup -> RestoreChecks.canReplace(backup, named, tenantId))
+        .findFirst();
+  }
+
+  private static String warning(RestorePlan plan, String problem) {
+    String note = RestoreChecks.fallbackNote(problem, plan.backupId());
+    return plan.warning() == null ? note : note + "; " + plan.warning();
+  }
+
+  /** A cluster's backup that replaces a tenant's must be told the tenant. */
+  private static @Nullable String source(PlanRestore request, BackupInfo named) {
+    return request.source() == null && named.shards() > 0 ? named.tenant() : request.source();
+  }
+
+  private Future<RestorePlan> plan(Call<PlanRestore> call, BackupInfo named, BackupInfo backup) {
     PlanRestore given = call.request();
     String at = RestoreChecks.timestamp(given.at(), backups.clusterTime().millis());
     PlanRestore request =
         new PlanRestore(
-            given.backup(), given.into(), given.source(), given.target(), at, given.prefix());
+            backup.backupId(),
+            given.into(),
+            source(given, named),
+            given.target(),
+            at,
+            given.prefix());
     RestorePlan plan =
         new RestorePlanner(backups.catalogs().current(), request, backup)
             .plan(call.caller().isStaff());

@@ -4,12 +4,14 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.GetRestoreRange;
 import io.quorate.client.admin.RestoreRange;
 import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.admin.action.NodeFanOut;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.backup.BackupTimes;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
@@ -31,35 +33,70 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public record RestoreRanges(BackupActions backups, NodeClient nodes) {
+  /**
+   * The backup for a time.
+   *
+   * @param warning why a later one was skipped
+   */
+  record Choice(BackupInfo backup, @Nullable String warning) {}
+
   public void mount(ActionRoutes routes) {
     routes.serve(
         GetRestoreRange.class,
         call -> {
           String at = RestoreChecks.timestamp(call.request().at(), backups.clusterTime().millis());
-          String tenant =
-              call.caller().isStaff() ? call.request().tenant() : call.caller().tenant();
-          return candidates(call.caller(), call.request().tenant())
-              .compose(
-                  all ->
-                      isArchiving()
-                          .map(
-                              archive ->
-                                  new RestoreRange(
-                                      tenant != null || all.isEmpty()
-                                          ? tenant
-                                          : all.get(0).tenants().get(0).name(),
-                                      archive,
-                                      archive ? earliest(all) : null,
-                                      at,
-                                      at == null
-                                          ? null
-                                          : lastBefore(all, RestoreChecks.moment(at)).backupId())));
+          Future<List<BackupInfo>> all = candidates(call.caller(), call.request().tenant());
+          Future<UnusableBackups> unusable = unusable();
+          Future<Boolean> archive = isArchiving();
+          return Future.all(all, unusable, archive)
+              .map(found -> range(call, at, all.result(), unusable.result(), archive.result()));
         });
   }
 
-  /** The last backup with a tenant's keys before a time. Without a name, it has only one tenant. */
-  Future<BackupInfo> choose(Principal caller, @Nullable String tenant, long atMs) {
-    return candidates(caller, tenant).map(all -> lastBefore(all, atMs));
+  private RestoreRange range(
+      Call<GetRestoreRange> call,
+      @Nullable String at,
+      List<BackupInfo> all,
+      UnusableBackups unusable,
+      boolean isArchiving) {
+    String tenant = call.caller().isStaff() ? call.request().tenant() : call.caller().tenant();
+    Choice choice = at == null ? null : choose(all, unusable, RestoreChecks.moment(at));
+    return new RestoreRange(
+        tenant != null || all.isEmpty() ? tenant : all.get(0).tenants().get(0).name(),
+        isArchiving,
+        isArchiving ? earliest(all.stream().filter(unusable::isUsable).toList()) : null,
+        at,
+        choice == null ? null : choice.backup().backupId(),
+        choice == null ? null : choice.warning());
+  }
+
+  private Future<UnusableBackups> unusable() {
+    return UnusableBackups.find(backups.catalogs().current(), backups.client());
+  }
+
+  /**
+   * The last usable backup with a tenant's keys before a time. Without a name, it has only one
+   * tenant.
+   */
+  Future<Choice> choose(Principal caller, @Nullable String tenant, long atMs) {
+    return candidates(caller, tenant)
+        .compose(all -> unusable().map(unusable -> choose(all, unusable, atMs)));
+  }
+
+  private Choice choose(List<BackupInfo> all, UnusableBackups unusable, long atMs) {
+    BackupInfo last = lastBefore(all, atMs);
+    String problem = unusable.problemOf(last).orElse(null);
+    List<BackupInfo> usable =
+        all.stream()
+            .filter(unusable::isUsable)
+            .filter(one -> BackupTimes.stateMs(one) <= atMs)
+            .toList();
+    // Without another backup, the plan and the job report the problem.
+    if (problem == null || usable.isEmpty()) {
+      return new Choice(last, null);
+    }
+    BackupInfo earlier = lastBefore(usable, atMs);
+    return new Choice(earlier, RestoreChecks.fallbackNote(problem, earlier.backupId()));
   }
 
   /** This cluster's backups that have all keys of a tenant, oldest first. */
@@ -111,7 +148,7 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
 
   private BackupInfo lastBefore(List<BackupInfo> all, long atMs) {
     return all.stream()
-        .filter(backup -> createdMs(backup) <= atMs)
+        .filter(backup -> BackupTimes.stateMs(backup) <= atMs)
         .reduce((first, second) -> newer(first, second, backups.clusterTime().millis()))
         .orElseThrow(
             () ->

@@ -80,7 +80,7 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
             request.keepDays(),
             request.keepWeeks(),
             request.keepMonths(),
-            false,
+            request.trial(),
             request.keepWithin(),
             request.priority());
     CatalogChange.Builder change =

@@ -131,4 +131,29 @@ public final class RestoreChecks {
           .withField("at");
     }
   }
+
+  /**
+   * Whether a backup is an earlier one of the same keys, so that a restore to a time can start from
+   * it instead.
+   *
+   * @param tenantId by its id in the backups; 0 for the whole cluster
+   */
+  public static boolean canReplace(BackupInfo backup, BackupInfo unusable, int tenantId) {
+    return backup.clusterId().equals(unusable.clusterId())
+        && backup.group() == null
+        && backup.stateAt() != null
+        && BackupTimes.stateMs(backup) < BackupTimes.stateMs(unusable)
+        && (tenantId == 0
+            ? backup.shards() == 0
+            : backup.tenants().stream()
+                .anyMatch(saved -> saved.tenantId() == tenantId && saved.lostShards() == null));
+  }
+
+  /**
+   * The warning of a restore that starts from an earlier backup, because of a later one's problem.
+   */
+  public static String fallbackNote(String problem, String backupId) {
+    return "%s; the restore uses the earlier backup %s and the archive instead"
+        .formatted(problem, backupId);
+  }
 }

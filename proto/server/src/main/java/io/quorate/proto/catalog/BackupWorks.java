@@ -64,7 +64,8 @@ public final class BackupWorks {
   /** Whether a job reads or writes the backup. */
   public static boolean uses(JobRecord job, String backupId) {
     return job.getBackup().getBackupId().equals(backupId)
-        || job.getOverwrite().getBackupId().equals(backupId);
+        || job.getOverwrite().getBackupId().equals(backupId)
+        || job.getBackupTest().getBackupId().equals(backupId);
   }
 
   /** The revision at which a job has backed up a group, or will; empty if it is not known. */

@@ -40,7 +40,8 @@ public record BackupJob(JobRecord record) implements Job {
 
   /** Whether a job restores a backup of the tenant with this name only to test it. */
   public static boolean isTrialOf(JobRecord job, String tenant) {
-    return job.getBackup().getTrial() && job.getBackup().getSource().equals(tenant);
+    return (job.getBackup().getTrial() && job.getBackup().getSource().equals(tenant))
+        || job.getBackupTest().getTenant().equals(tenant);
   }
 
   @Override

@@ -8,10 +8,19 @@ import java.util.function.Function;
 
 /** A view of a job's record. The record is a union of the fields of all kinds of job. */
 public sealed interface Job
-    permits BackupJob, RevertJob, MoveJob, MembershipJob, RestartJob, RaiseJob, SelfDescribedJob {
+    permits BackupJob,
+        BackupTestJob,
+        RevertJob,
+        MoveJob,
+        MembershipJob,
+        RestartJob,
+        RaiseJob,
+        SelfDescribedJob {
 
   static Job of(JobRecord record) {
-    if (record.hasSummary()) {
+    if (record.hasBackupTest()) {
+      return new BackupTestJob(record);
+    } else if (record.hasSummary()) {
       return new SelfDescribedJob(record);
     } else if (record.hasBackup()) {
       return new BackupJob(record);

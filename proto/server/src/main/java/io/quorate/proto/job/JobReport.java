@@ -60,7 +60,7 @@ public final class JobReport {
         group);
   }
 
-  /** Whether the job failed. A successful backup may still carry an error from its test restore. */
+  /** Whether the job failed. A successful backup may still carry an error from its test. */
   private boolean hasFailed() {
     return !job.getError().isEmpty() && !job.getResult().equals("ok");
   }

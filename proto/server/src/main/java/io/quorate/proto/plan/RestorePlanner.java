@@ -5,12 +5,12 @@ import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.RestorePlan;
 import io.quorate.client.admin.RestoredShards;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.backup.BackupTimes;
 import io.quorate.proto.backup.GroupBackup;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,8 +35,7 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
    * @param isStaff whether the caller may learn that a tenant's name is taken
    */
   public RestorePlan plan(boolean isStaff) {
-    if (request.at() != null
-        && RestoreChecks.moment(request.at()) < Instant.parse(backup.createdAt()).toEpochMilli()) {
+    if (request.at() != null && RestoreChecks.moment(request.at()) < BackupTimes.stateMs(backup)) {
       throw QuorateException.invalid(
           "invalid at: the backup was made later, at %s; choose an older backup"
               .formatted(backup.createdAt()));

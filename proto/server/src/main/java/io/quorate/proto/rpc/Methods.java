@@ -56,6 +56,8 @@ import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
 import io.quorate.internal.v1.StatusRequest;
+import io.quorate.internal.v1.SurveyBackupsReply;
+import io.quorate.internal.v1.SurveyBackupsRequest;
 import io.quorate.internal.v1.TakeCutRequest;
 import io.quorate.internal.v1.TenantUsageRequest;
 import io.quorate.internal.v1.TrafficReply;
@@ -203,6 +205,8 @@ public final class Methods {
       protobuf(NODE, "BeginTransfer", BeginTransferRequest.parser(), TransferReply.parser());
   public static final Method<TransferRequest, TransferReply> NODE_CONTINUE_TRANSFER =
       protobuf(NODE, "ContinueTransfer", TransferRequest.parser(), TransferReply.parser());
+  public static final Method<SurveyBackupsRequest, SurveyBackupsReply> NODE_SURVEY_BACKUPS =
+      protobuf(NODE, "SurveyBackups", SurveyBackupsRequest.parser(), SurveyBackupsReply.parser());
   public static final Method<PreviewRestoreRequest, RestoreDifferences> NODE_PREVIEW_RESTORE =
       protobuf(NODE, "PreviewRestore", PreviewRestoreRequest.parser(), RestoreDifferences.parser());
   public static final Method<CompareRestoreRequest, RestoreDifferences> NODE_COMPARE_RESTORE =

@@ -120,6 +120,13 @@ public final class NodeStates {
     return nodes.getOrDefault(nodeId, NodeState.getDefaultInstance()).getBackupLocation();
   }
 
+  /** The ids of a node's backup keys; empty unless it has reported them recently. */
+  public synchronized List<String> backupKeyIds(String nodeId, long nowMs) {
+    return recentNode(nodeId, nowMs)
+        .<List<String>>map(NodeState::getBackupKeyIdsList)
+        .orElse(List.of());
+  }
+
   /** Whether a leader of the group has reported recently. */
   public synchronized boolean isLed(String groupId, long nowMs) {
     return recentReport(groupId, nowMs).isPresent();

@@ -23,6 +23,7 @@ import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobRunner;
 import io.quorate.storage.control.job.TaskBackoff;
 import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
+import io.quorate.storage.control.job.backup.AcceptedKeys;
 import io.quorate.storage.control.job.backup.ScheduledBackups;
 import io.quorate.storage.control.job.membership.AutomaticRepair;
 import io.quorate.storage.control.job.membership.MemberAdoption;
@@ -195,6 +196,7 @@ public final class MetaLeader {
     CatalogView view = catalog.view();
     return tasks
         .plan("raise the format level", () -> FormatLevels.next(view, states.nodes()))
+        .or(() -> tasks.plan("accept the backup keys", () -> AcceptedKeys.next(context)))
         .or(() -> jobs.next(context, false))
         .or(
             () ->

@@ -1,14 +1,17 @@
 package io.quorate.storage.control.controller;
 
+import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.survey.StoreSurvey;
 import io.quorate.storage.background.cut.Cuts;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.client.PeerCalls;
@@ -20,6 +23,8 @@ import io.quorate.storage.control.job.backup.BackupHolds;
 import io.quorate.storage.control.job.backup.BackupPreparation;
 import io.quorate.storage.control.job.backup.BackupSteps;
 import io.quorate.storage.control.job.backup.BackupStoreMonitor;
+import io.quorate.storage.control.job.backup.BackupSurveyor;
+import io.quorate.storage.control.job.backup.BackupTestSteps;
 import io.quorate.storage.control.job.backup.BackupWitness;
 import io.quorate.storage.control.job.backup.OriginGossip;
 import io.quorate.storage.control.job.backup.RestorePreviews;
@@ -48,6 +53,8 @@ import java.util.function.Supplier;
 public final class NodeBackups {
   private final BackupStore store;
   private final BackupSteps steps;
+  private final BackupTestSteps tests;
+  private final BackupSurveyor surveyor;
   private final RevertSteps reverts;
   private final RestorePreviews previews;
   private final JobHistory history;
@@ -107,6 +114,16 @@ public final class NodeBackups {
             origin::beganAtMs,
             restoreStart);
     this.steps = new BackupSteps(copier, stopping, System::nanoTime);
+    this.surveyor =
+        new BackupSurveyor(
+            store,
+            new StoreSurvey(store, restores, stopping),
+            archiver,
+            feed,
+            groups,
+            states,
+            clock::nowMs);
+    this.tests = new BackupTestSteps(store, surveyor, restores, stopping);
     RevertHolds revertHolds = new RevertHolds(() -> config.get().raft().historyMs());
     this.history = new JobHistory(new BackupHolds(), revertHolds);
     this.reverts =
@@ -117,10 +134,24 @@ public final class NodeBackups {
             new RevertCalls(nodeId, new RevertService(groups, feed), pageCalls, feed, stopping),
             revertHolds,
             stopping);
-    var unused =
-        feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));
+    var unused = feed.subscribe(this::follow);
     catalog.prepareBy(
         new BackupPreparation(feed, cuts, store, monitor, () -> archiver.intervalMs() > 0));
+  }
+
+  private void follow(CatalogView view) {
+    BackupStoreRecord adopted = view.getCluster().getBackupStore();
+    store.expect(adopted.getStoreId());
+    if (adopted.hasKeys()) {
+      store.acceptKeys(adopted.getKeys().getKeyIdsList());
+    }
+    if (FormatLevel.OPERATIONS.isActiveIn(view)) {
+      store.keepLedger(clock::nowMs);
+    }
+  }
+
+  public BackupSurveyor surveyor() {
+    return surveyor;
   }
 
   public BackupStore store() {
@@ -138,6 +169,7 @@ public final class NodeBackups {
   /** Sets the action that reports the result of a step to the leader of {@code meta} at once. */
   public void onProgress(Runnable reportNow) {
     steps.onProgress(reportNow);
+    tests.onProgress(reportNow);
     reverts.onProgress(reportNow);
   }
 
@@ -146,11 +178,13 @@ public final class NodeBackups {
     history.tick(group, view);
     reverts.tick(group, view);
     steps.tick(group, view);
+    tests.tick(group, view);
     archiver.tick(group, view);
   }
 
   public void tickStoreMonitor() {
     monitor.tick();
+    surveyor.tick();
   }
 
   public void tickGossip() {
@@ -162,6 +196,7 @@ public final class NodeBackups {
   public void addTo(LedGroup.Builder report) {
     report
         .addAllBackupSteps(steps.results(report.getGroupId()))
+        .addAllBackupSteps(tests.results(report.getGroupId()))
         .addAllRevertSteps(reverts.results(report.getGroupId()))
         .setArchiveBehind(archiver.isBehind(report.getGroupId()))
         .setArchiveGapAtMs(archiver.gapAtMs(report.getGroupId()));
@@ -181,6 +216,7 @@ public final class NodeBackups {
     status
         .addAllFindings(findings())
         .addAllCopies(steps.progress())
+        .addAllCopies(tests.progress())
         .addAllCopies(reverts.progress());
     // A clone's catalog has the original's addresses, so its nodes may call this one.
     String caller = request.getCallerAddress();
@@ -206,11 +242,14 @@ public final class NodeBackups {
           .ifPresent(
               view -> findings.addAll(BackupFindings.ofCatalog(view, intervalMs > 0, nowMs)));
     }
+    findings.addAll(surveyor.findings());
     return findings;
   }
 
   public void stop() {
     steps.stop();
+    tests.stop();
+    surveyor.stop();
     reverts.stop();
     previews.stop();
     archiver.stop();

@@ -55,6 +55,7 @@ public record NodeReporter(
     return process
         .get()
         .setBackupLocation(backups.store().location())
+        .addAllBackupKeyIds(backups.store().keyIds())
         .setCatalogEpoch(members.catalogEpoch())
         .putAllDamaged(replicas.toRepair())
         .addAllGroups(replicas.led().map(group -> state(group, view)).toList())

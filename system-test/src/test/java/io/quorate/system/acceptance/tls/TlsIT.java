@@ -82,8 +82,9 @@ final class TlsIT {
                       HttpRequest.newBuilder(URI.create("http://" + address + "/metrics")).build(),
                       HttpResponse.BodyHandlers.ofString())
                   .body()
-                  // These series come and go with the load, and have their own table.
-                  .replaceAll("(?m)^.*quorate_tenant_work_.*\\n", ""));
+                  // These series come and go with the load or the backups, and have their own
+                  // tables.
+                  .replaceAll("(?m)^.*quorate_(tenant_work_|backup_.*(age|gap)_seconds).*\\n", ""));
       MarkedText documented = new MarkedText(page, process.getKey());
       if (Boolean.getBoolean("docs.write")) {
         documented.replace(table);

@@ -14,6 +14,8 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -163,6 +165,32 @@ final class BackupsUiIT {
   }
 
   @Test
+  void aTestOfAllBackupsShowsADamagedOne() throws IOException {
+    String backup = backUp();
+    Path sums = cluster.data().resolve("backups").resolve(backup).resolve("SHA256SUMS");
+    Files.writeString(sums, "changed\n");
+    try {
+      open("system").button("Test all…").click();
+      screen.button("Test").click();
+      screen.page.locator("p.notice.bad:has-text('SHA256SUMS is changed')").last().waitFor();
+      screen.page.locator("tr:has-text('" + backup + "') .badge:has-text('Damaged')").waitFor();
+      assertThat(screen.shoot("backups-damaged").axe()).isEmpty();
+    } finally {
+      assertThat(cluster.admin().send("DELETE", "/admin/v1/backups/" + backup, "").status())
+          .isEqualTo(200);
+    }
+
+    String intact = backUp();
+    screen.page.evaluate("document.querySelector('q-backups').load()");
+    screen.button("Show the times of default").click();
+    screen
+        .page
+        .locator("[aria-labelledby=restorable-times] tr:has-text('" + intact + "')")
+        .waitFor();
+    assertThat(screen.shoot("backups-times").axe()).isEmpty();
+  }
+
+  @Test
   void theClusterOrATenantIsChosenFromAList() throws IOException {
     open("system").button("Schedule…").click();
     Locator options = screen.page.locator("dialog [name=tenant] option");
@@ -170,10 +198,7 @@ final class BackupsUiIT {
     assertThat(options.allTextContents()).containsExactly("Whole cluster", "default", "Group g1");
     screen.waitForText("Daily at 03:00 UTC.");
     assertThat(screen.page.locator("dialog [name=keep_days]").count()).isZero();
-    screen.page.locator("dialog [name=tenant]").selectOption("default");
-    screen.page.getByLabel("Test-restore each backup").check();
-    screen.page.locator("dialog [name=tenant]").selectOption("system");
-    assertThat(screen.page.getByLabel("Test-restore each backup").count()).isZero();
+    screen.page.getByLabel("Test each backup").check();
     screen.button("Schedule").click();
     screen.waitForText("Schedule saved.");
     assertThat(cluster.admin().get("/admin/v1/backup-schedules").findValuesAsText("tenant"))

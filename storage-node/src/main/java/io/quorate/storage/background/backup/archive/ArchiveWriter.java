@@ -29,9 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
 
-  /** Older changes are deleted, however old the backups are. */
-  private static final long KEPT_MS = TimeUnit.DAYS.toMillis(31);
-
   private static final long PRUNE_EVERY_MS = TimeUnit.HOURS.toMillis(6);
   private static final long LOOK_FOR_RIVALS_EVERY_MS = TimeUnit.MINUTES.toMillis(1);
 
@@ -226,7 +223,7 @@ public final class ArchiveWriter {
             .map(fromMs -> fromMs > earliestMs ? 0 : fromMs)
             .min()
             .orElse(0);
-    long beforeMs = Math.max(oldestMs, earliestMs - KEPT_MS);
+    long beforeMs = Math.max(oldestMs, earliestMs - ChangeArchive.KEPT_MS);
     boolean hasMore = archive.deleteBefore(beforeMs);
     for (String groupId : removedGroups) {
       hasMore |=

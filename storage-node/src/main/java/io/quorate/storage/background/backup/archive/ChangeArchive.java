@@ -7,6 +7,7 @@ import io.quorate.proto.op.Keys;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupId;
+import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.data.apply.handover.MovedRows;
 import io.quorate.storage.data.apply.state.StateView;
@@ -29,12 +30,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * The files of one group's change archive, which a point-in-time restore applies on top of a
@@ -57,6 +61,9 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
 
   /** How much older than a wanted time the restored state may be. */
   public static final long PRECISION_MS = 1_000;
+
+  /** Older changes are deleted, however old the backups are. */
+  public static final long KEPT_MS = TimeUnit.DAYS.toMillis(31);
 
   /** The most files that one call deletes, so that pruning does not delay archiving for long. */
   public static final int MAX_DELETED = 1_000;
@@ -81,7 +88,22 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
 
   /** The archive's directory, whose name can't collide with a backup id. */
   public String directory() {
-    return "archive.v2." + BackupId.clusterDigits(clusterId) + "." + groupId;
+    return directories(clusterId) + groupId;
+  }
+
+  /** What the directories of a cluster's archives begin with. */
+  public static String directories(String clusterId) {
+    return "archive.v2." + BackupId.clusterDigits(clusterId) + ".";
+  }
+
+  /** The archives of all groups that a cluster has, or has had. */
+  public static List<ChangeArchive> all(BackupStore store, String clusterId) throws IOException {
+    String prefix = directories(clusterId);
+    return store.files().directories().stream()
+        .filter(name -> name.startsWith(prefix))
+        .sorted()
+        .map(name -> new ChangeArchive(store, clusterId, name.substring(prefix.length())))
+        .toList();
   }
 
   /** The files that versions before format level 3 wrote for this group. */
@@ -118,12 +140,32 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
     return groupId.equals(CatalogKeys.GROUP);
   }
 
-  /** The segments that end at that time or later. */
+  /** The ledger's subject for one of this archive's files, or for a revision. */
+  public String subject(String name) {
+    return directory() + "." + name;
+  }
+
+  /**
+   * By subject, the ledger's marks of the segments that this node can't read, or that are missing.
+   */
+  public Map<String, BackupLedger.Mark> losses() {
+    Map<String, BackupLedger.Mark> marks = store.ledger().marks(subject(""));
+    marks.values().removeIf(mark -> !mark.isLoss(store.keyIds()));
+    return marks;
+  }
+
+  /** Leaves out the segments that are known to be unreadable: they are gaps, and not obstacles. */
+  private Stream<Segment> readable(List<String> names) {
+    Set<String> lost = losses().keySet();
+    return names.stream()
+        .filter(name -> !lost.contains(subject(name)))
+        .flatMap(name -> Segment.parse(name).stream());
+  }
+
+  /** The readable segments that end at that time or later. */
   public Listing list(long fromMs) throws IOException {
     List<String> names = store.files().list(directory(), Segment.namesFrom(fromMs), MAX_LISTED);
-    return new Listing(
-        names.stream().flatMap(name -> Segment.parse(name).stream()).toList(),
-        names.size() == MAX_LISTED);
+    return new Listing(readable(names).toList(), names.size() == MAX_LISTED);
   }
 
   /**
@@ -135,8 +177,7 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
     String after = "";
     while (after.compareTo(Segment.namesFrom(ms)) < 0 && found.size() < MAX_LISTED) {
       List<String> names = store.files().list(directory(), after, MAX_LISTED);
-      names.stream()
-          .flatMap(name -> Segment.parse(name).stream())
+      readable(names)
           .filter(segment -> segment.endMs() < ms && segment.to().getRevision() > revision)
           .forEach(found::add);
       if (names.size() < MAX_LISTED) {

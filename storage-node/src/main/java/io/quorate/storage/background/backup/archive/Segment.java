@@ -52,7 +52,7 @@ public record Segment(long startMs, long endMs, HistoryPoint from, HistoryPoint 
   }
 
   /** What the names of all segments that end at that time or later are greater than. */
-  static String namesFrom(long endMs) {
+  public static String namesFrom(long endMs) {
     return String.format(Locale.ROOT, "%013d", Math.max(0, endMs));
   }
 

@@ -158,6 +158,15 @@ public final class SegmentChain {
                     .isPresent());
   }
 
+  /** Names a file that may be the reason why the chain ends, as the end of an error message. */
+  public String lossNote() {
+    return archive.losses().values().stream()
+        .filter(mark -> mark.atMs() >= startMs)
+        .findFirst()
+        .map(mark -> "; " + ArchiveLosses.describe(mark))
+        .orElse("");
+  }
+
   /** Whether the archive has later segments than fit into memory. */
   public boolean isTruncated() {
     return listing.isTruncated();

@@ -161,8 +161,9 @@ final class ArchivedChanges {
     long endMs = segments.isEmpty() ? legacy.endMs() : segments.get(segments.size() - 1).endMs();
     return ErrorCode.ARCHIVE_INCOMPLETE.error(
         (chain.isBroken() || legacy.isRecovered()
-                ? "the archive of group %s has a gap after %s, or continues another history: choose an earlier time, or a later backup"
-                : "the archive of group %s ends at %s: choose an earlier time, or latest")
-            .formatted(archive.groupId(), Instant.ofEpochMilli(endMs)));
+                    ? "the archive of group %s has a gap after %s, or continues another history: choose an earlier time, or a later backup"
+                    : "the archive of group %s ends at %s: choose an earlier time, or latest")
+                .formatted(archive.groupId(), Instant.ofEpochMilli(endMs))
+            + chain.lossNote());
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.storage.background.backup.replay;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
@@ -13,9 +12,6 @@ import io.quorate.storage.background.backup.archive.SegmentChain;
 import io.quorate.storage.background.backup.store.BackupCuts;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.cut.CutRecorder;
-import io.quorate.storage.background.cut.CutRecords;
-import io.quorate.storage.data.mvcc.MvccStores.Row;
-import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -158,30 +154,23 @@ final class ArchivedCuts {
   }
 
   private List<CutSpan> readWithExclusions(Segment segment) throws IOException {
-
     List<CutSpan> spans = new ArrayList<>();
-    for (Row row : archive.changesOf(ChangeArchive.cutKey(), segment).values()) {
-      CutRecord record = parse(row.versions().get(0));
-      long previousUntilMs = CutRecords.previousUntilMs(record, tenantId);
-      if (previousUntilMs > 0 && row.versions().size() > 1) {
-        add(parse(row.versions().get(1)), previousUntilMs, segment, spans);
-      }
-      add(record, record.getCut().getAtMs(), segment, spans);
+    for (RecordedCut recorded : RecordedCut.of(RecordedCut.read(archive, segment), tenantId)) {
+      add(recorded.record(), recorded.untilMs(), segment, spans);
     }
     return spans;
+  }
+
+  /** A recorded cut as a restore would use it; empty if the restore would skip it. */
+  Optional<CutSpan> usable(RecordedCut recorded, Segment segment) throws IOException {
+    List<CutSpan> spans = new ArrayList<>();
+    add(recorded.record(), recorded.untilMs(), segment, spans);
+    return spans.stream().filter(span -> isWhole(span.cut())).findFirst();
   }
 
   private void add(CutRecord record, long untilMs, Segment segment, List<CutSpan> spans)
       throws IOException {
     moves.narrow(record, segment).ifPresent(cut -> spans.add(new CutSpan(cut, untilMs, segment)));
-  }
-
-  private static CutRecord parse(Version version) {
-    try {
-      return CutRecords.decode(version.value());
-    } catch (InvalidProtocolBufferException e) {
-      throw ErrorCode.BACKUP_DAMAGED.error("the archive can't be used: a cut is malformed", e);
-    }
   }
 
   /**

@@ -72,19 +72,20 @@ public record PointInTime(
    * follows.
    */
   public boolean isArchived(long ms, int tenantId) {
-    try {
-      return store.access(
-          () -> {
-            ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
+    return store.access(
+        () -> {
+          ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
+          try {
             return cuts.chain().isBroken()
                 || latest(cuts, false).filter(cut -> cut.getAtMs() >= ms).isPresent();
-          });
-    } catch (QuorateException e) {
-      if (e.code() == ErrorCode.ARCHIVE_INCOMPLETE) {
-        return false;
-      }
-      throw e;
-    }
+          } catch (QuorateException e) {
+            if (e.code() != ErrorCode.ARCHIVE_INCOMPLETE) {
+              throw e;
+            }
+            // A group has a gap. That decides the matter once the other groups are past the time.
+            return cuts.firstAfter(ms + 2 * PRECISION_MS).isPresent();
+          }
+        });
   }
 
   /**
@@ -247,7 +248,8 @@ public record PointInTime(
     } else {
       message = "the archive ends at %s: choose that time, an earlier one, or latest";
     }
-    return ErrorCode.ARCHIVE_INCOMPLETE.error(message.formatted(Instant.ofEpochMilli(lastMs)));
+    return ErrorCode.ARCHIVE_INCOMPLETE.error(
+        message.formatted(Instant.ofEpochMilli(lastMs)) + cuts.lossNote());
   }
 
   static QuorateException beforeBackup(long ms) {

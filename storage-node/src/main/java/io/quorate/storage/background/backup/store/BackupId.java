@@ -8,7 +8,12 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,6 +72,20 @@ public record BackupId(String name, LocalDate day, String cluster, long jobId, b
 
   public boolean isOf(String clusterId) {
     return cluster.equals(clusterDigits(clusterId));
+  }
+
+  /** Selects the newest names that can be the ids of a cluster's backups. */
+  public static List<String> newestOf(Collection<String> names, String clusterId, int limit) {
+    Map<String, BackupId> ids = new HashMap<>();
+    names.forEach(
+        name -> parse(name).filter(id -> id.isOf(clusterId)).ifPresent(id -> ids.put(name, id)));
+    return ids.entrySet().stream()
+        .sorted(
+            Map.Entry.comparingByValue(
+                Comparator.comparing(BackupId::day).thenComparingLong(BackupId::jobId).reversed()))
+        .limit(limit)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Long names are cut, and the backups of groups belong to {@code system}. */

@@ -40,7 +40,8 @@ public record BackupLedger(BackupStore store, @Nullable LongSupplier clock) {
   public static final String DIRECTORY = "quorate.ledger";
 
   private static final Pattern NAME =
-      Pattern.compile("(.+)\\.(complete|passed|damaged|missing|encrypted)\\.(\\d{13})");
+      Pattern.compile(
+          "(.+)\\.(complete|passed|damaged|missing|encrypted)(?:-([0-9a-f]{16}))?\\.(\\d{13})");
   private static final int PAGE = 1_000;
   private static final int MAX_MARKS = 100_000;
   private static final int MAX_DETAIL_BYTES = 2_048;
@@ -53,7 +54,9 @@ public record BackupLedger(BackupStore store, @Nullable LongSupplier clock) {
     DAMAGED,
     /** The archive lacks the segment that ends at a revision. */
     MISSING,
-    /** A test lacked the key of a segment. The detail is the id of that key. */
+    /**
+     * A test lacked the key of a segment. The name has a hyphen and that key's id after the state.
+     */
     ENCRYPTED
   }
 
@@ -62,8 +65,9 @@ public record BackupLedger(BackupStore store, @Nullable LongSupplier clock) {
    *
    * @param subject a backup's id; or an archive's directory, a dot, and a segment's name or
    *     revision
+   * @param keyId empty unless the state is {@code ENCRYPTED}
    */
-  public record Mark(String subject, State state, long atMs) {
+  public record Mark(String subject, State state, String keyId, long atMs) {
     static Optional<Mark> parse(String name) {
       Matcher parts = NAME.matcher(name);
       return parts.matches()
@@ -71,14 +75,26 @@ public record BackupLedger(BackupStore store, @Nullable LongSupplier clock) {
               new Mark(
                   parts.group(1),
                   State.valueOf(parts.group(2).toUpperCase(Locale.ROOT)),
-                  Long.parseLong(parts.group(3))))
+                  Objects.requireNonNullElse(parts.group(3), ""),
+                  Long.parseLong(parts.group(4))))
           : Optional.empty();
     }
 
     String name() {
-      return String.format(
-          Locale.ROOT, "%s.%s.%013d", subject, state.name().toLowerCase(Locale.ROOT), atMs);
+      String text = state.name().toLowerCase(Locale.ROOT) + (keyId.isEmpty() ? "" : "-" + keyId);
+      return String.format(Locale.ROOT, "%s.%s.%013d", subject, text, atMs);
     }
+
+    /** Whether a node with these keys can't read the subject. */
+    public boolean isLoss(List<String> keyIds) {
+      return state == State.DAMAGED
+          || state == State.MISSING
+          || (state == State.ENCRYPTED && !keyIds.contains(keyId));
+    }
+  }
+
+  public boolean isKept() {
+    return clock != null;
   }
 
   /** The newest mark of each subject that begins with a prefix. */
@@ -147,14 +163,15 @@ public record BackupLedger(BackupStore store, @Nullable LongSupplier clock) {
     return store.files().list(backupId).contains(BackupDirectory.MANIFEST);
   }
 
-  /** Replaces the marks of a subject. */
+  /** Replaces the marks of a subject. For {@code ENCRYPTED}, the detail is the key's id. */
   public void note(String subject, State state, String detail) {
     logFailure(() -> write(subject, state, detail));
   }
 
   private void write(String subject, State state, String detail) throws IOException {
     List<Mark> earlier = list(subject + ".");
-    Mark mark = new Mark(subject, state, Objects.requireNonNull(clock).getAsLong());
+    String keyId = state == State.ENCRYPTED ? detail : "";
+    Mark mark = new Mark(subject, state, keyId, Objects.requireNonNull(clock).getAsLong());
     try (NewFile file = store.files().create(DIRECTORY, mark.name())) {
       file.write((detail + "\n").getBytes(StandardCharsets.UTF_8));
       file.commit();

@@ -294,7 +294,7 @@ public final class BackupStore implements StoredBackups {
   }
 
   /** The manifest of a cluster's backup lists every tenant, and can take megabytes. */
-  private static int heapBytes(BackupInfo backup) {
+  public static int heapBytes(BackupInfo backup) {
     return ITEM_BYTES
         * (2 + backup.tenants().size() + backup.parts().size() + backup.history().size());
   }

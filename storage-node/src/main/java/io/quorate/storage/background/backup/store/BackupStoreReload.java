@@ -4,6 +4,9 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.platform.config.BackupConfig;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -14,6 +17,9 @@ import java.util.concurrent.TimeoutException;
 public final class BackupStoreReload {
   /** Longer than the retries of an S3 call, whose error says more than a timeout. */
   private static final long PROBE_SECONDS = 15;
+
+  /** A retired key is needed by the oldest backups, if by any. Health examines all of them. */
+  private static final int PROBED_BACKUPS = 50;
 
   private final BackupStore store;
   private BackupConfig current;
@@ -29,19 +35,18 @@ public final class BackupStoreReload {
    */
   public void check(BackupConfig next) {
     BackupStore other = new BackupStore(next);
-    Optional<String> droppedKey =
-        current.keys().keyIds().stream()
-            .findFirst()
-            .filter(id -> !next.keys().keyIds().contains(id));
-    if ((next.hasSameStoreAs(current) && droppedKey.isEmpty()) || other.location().isEmpty()) {
+    List<String> dropped =
+        current.keys().keyIds().stream().filter(id -> !next.keys().keyIds().contains(id)).toList();
+    if ((next.hasSameStoreAs(current) && dropped.isEmpty()) || other.location().isEmpty()) {
       return;
     }
     String key = next.directory().isPresent() ? "backup.directory" : "backup.s3.bucket";
     // A lost network file system blocks its caller.
-    FutureTask<Boolean> probe = new FutureTask<>(() -> hasOwnBackups(other));
+    FutureTask<Optional<String>> probe = new FutureTask<>(() -> neededKey(other, dropped));
     new DefaultThreadFactory("backup-store-probe", true).newThread(probe).start();
     try {
-      if (probe.get(PROBE_SECONDS, TimeUnit.SECONDS) && droppedKey.isPresent()) {
+      Optional<String> droppedKey = probe.get(PROBE_SECONDS, TimeUnit.SECONDS);
+      if (droppedKey.isPresent()) {
         throw new ConfigException(
             "the new backup keys lack the key %s, which the store's backups need; keep it on a further line of backup.key_file"
                 .formatted(droppedKey.get()));
@@ -60,16 +65,40 @@ public final class BackupStoreReload {
     }
   }
 
-  /** Whether this is the cluster's store or a copy of it, and has backups. */
-  private boolean hasOwnBackups(BackupStore other) {
+  /** One of the keys that backups need, if this is the cluster's store or a copy of it. */
+  private Optional<String> neededKey(BackupStore other, List<String> keyIds) {
     try {
-      return other
+      boolean isOwn =
+          other
               .access(() -> new StoreMarker(other.files()).read())
-              .equals(Optional.of(store.expectedId()))
-          && !other.backupIds().isEmpty();
+              .equals(Optional.of(store.expectedId()));
+      List<String> backupIds = isOwn && !keyIds.isEmpty() ? other.backupIds() : List.of();
+      if (backupIds.isEmpty()) {
+        return Optional.empty();
+      } else if (keyIds.contains(store.keyIds().get(0))) {
+        // The archive needs the encrypting key, even if no backup does.
+        return Optional.of(store.keyIds().get(0));
+      }
+      return backupIds.stream()
+          .sorted(
+              Comparator.comparingLong(
+                  id -> BackupId.parse(id).map(BackupId::earliestMs).orElse(0L)))
+          .limit(PROBED_BACKUPS)
+          .flatMap(backupId -> other.access(() -> keyIdOf(other, backupId)).stream())
+          .filter(keyIds::contains)
+          .findFirst();
     } finally {
       other.files().disconnect();
     }
+  }
+
+  private static Optional<String> keyIdOf(BackupStore store, String backupId) throws IOException {
+    for (String name : store.files().list(backupId)) {
+      if (name.endsWith(".qsnap")) {
+        return store.keyIdOf(backupId, name);
+      }
+    }
+    return Optional.empty();
   }
 
   public void apply(BackupConfig next) {

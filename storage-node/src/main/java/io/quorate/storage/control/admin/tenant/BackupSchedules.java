@@ -53,6 +53,7 @@ public final class BackupSchedules {
       throw invalid("the group meta is backed up with the cluster: schedule the tenant system");
     }
     GroupRecord.Builder group = catalog.group(groupId).toBuilder();
+    requireTestable(change.getScheduleBackups(), catalog);
     replaced(
             group.hasBackupSchedule() ? Optional.of(group.getBackupSchedule()) : Optional.empty(),
             change,
@@ -67,10 +68,8 @@ public final class BackupSchedules {
     catalog.describe("backup.schedule", "tenant/" + request.getTenant());
     TenantRecord.Builder tenant = catalog.tenant(request.getTenant()).toBuilder();
     AuditLog.includeTenant(tenant.build(), catalog);
-    if (request.getSchedule().getTrial() && tenant.getShards() == 0) {
-      throw invalid(
-          "cluster backups can't be test-restored: omit trial (--no-try), or schedule tenant"
-              + " backups");
+    if (tenant.getShards() == 0) {
+      requireTestable(request, catalog);
     }
     replaced(
             tenant.hasBackupSchedule() ? Optional.of(tenant.getBackupSchedule()) : Optional.empty(),
@@ -79,6 +78,14 @@ public final class BackupSchedules {
         .ifPresentOrElse(tenant::setBackupSchedule, tenant::clearBackupSchedule);
     catalog.put(tenant.build());
     return tenant.build();
+  }
+
+  /** Earlier versions can only test the backups of tenants. */
+  private static void requireTestable(ScheduleBackupsRequest request, CatalogTransaction catalog) {
+    if (request.getSchedule().getTrial()) {
+      FormatLevels.require(
+          FormatLevel.OPERATIONS, "testing the backups of a cluster or group", catalog);
+    }
   }
 
   /** The requested schedule, with the current one's last outcome. */

@@ -24,7 +24,7 @@ public final class BackupFindings {
   private static final long OVERDUE_MS = TimeUnit.HOURS.toMillis(1);
 
   /** How much longer than its interval the archive may lag. */
-  private static final long LAG_MS = TimeUnit.MINUTES.toMillis(2);
+  static final long LAG_MS = TimeUnit.MINUTES.toMillis(2);
 
   /** Beyond an interval, for how long another copy of the cluster counts as running. */
   private static final long OTHER_WRITER_MS = TimeUnit.MINUTES.toMillis(5);
@@ -95,7 +95,7 @@ public final class BackupFindings {
       findings.add(
           Findings.warning(
               "backup_failed",
-              "The last scheduled backup, or its trial restore, failed for " + failed + ".",
+              "The last scheduled backup, or its test, failed for " + failed + ".",
               "Remove the cause that the job names: quorate job list"));
     }
     String late = schedules(view, schedule -> nowMs - schedule.getNextAtMs() > OVERDUE_MS);
@@ -127,7 +127,7 @@ public final class BackupFindings {
             .toList());
   }
 
-  private static String firstOf(List<String> names) {
+  static String firstOf(List<String> names) {
     String first = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
     return names.size() > MAX_NAMED
         ? first + " and " + (names.size() - MAX_NAMED) + " more"

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -62,6 +63,8 @@ public final class BackupJobs implements JobKind {
           answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));
       case RECORD_ARCHIVE_GAP ->
           answer.setBackupStore(BackupStores.recordGap(change.getRecordArchiveGap(), catalog));
+      case ACCEPT_BACKUP_KEYS ->
+          answer.setBackupStore(BackupStores.acceptKeys(change.getAcceptBackupKeys(), catalog));
       default -> {
         return false;
       }
@@ -77,6 +80,11 @@ public final class BackupJobs implements JobKind {
   /** A node copies one group at a time, so a step that is queued there shares its progress. */
   @Override
   public long workDone(JobRecord job, JobContext context) {
+    return workOfNodes(job, context);
+  }
+
+  /** The work for all jobs at the nodes that have a step of this one. */
+  static long workOfNodes(JobRecord job, JobContext context) {
     return context.observed().getNodesMap().values().stream()
         .filter(node -> node.containsJobWork(job.getJobId()))
         .flatMap(node -> node.getJobWorkMap().values().stream())
@@ -148,6 +156,10 @@ public final class BackupJobs implements JobKind {
       cancel(job, catalog);
       return;
     }
+    if (!step.getFallbackBackupId().isEmpty()) {
+      fallBack(step, job, work, catalog);
+      return;
+    }
     List<String> others = Memberships.without(work.getGroupsList(), step.getGroupId());
     boolean isOver = others.equals(List.of(BackupWorks.NEWER)) && !job.hasOverwrite();
     work.clearGroups().addAllGroups(isOver ? List.of() : others);
@@ -203,6 +215,19 @@ public final class BackupJobs implements JobKind {
           .map(tenant -> tenant.toBuilder().clearSuspended().build())
           .forEach(catalog::put);
     }
+  }
+
+  /**
+   * Begins a restore again with an earlier backup. {@code meta} stays, so it verifies that one too.
+   */
+  private static void fallBack(
+      BackupStep step, JobRecord.Builder job, BackupWork.Builder work, CatalogTransaction catalog) {
+    String backupId = step.getFallbackBackupId();
+    work.setBackupId(backupId);
+    catalog.detail("fallback", backupId);
+    String note = RestoreChecks.fallbackNote(step.getDetail(), backupId);
+    job.setTarget("backup/" + backupId)
+        .setWarning(job.getWarning().isEmpty() ? note : job.getWarning() + "; " + note);
   }
 
   /** Whether the restored copy's source tenant was suspended in the meantime. */

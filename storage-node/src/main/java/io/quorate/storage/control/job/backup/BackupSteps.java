@@ -35,6 +35,9 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  private static final long KEY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long KEY_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final BackupCopier copier;
 
   public BackupSteps(BackupCopier copier, BooleanSupplier stopping, LongSupplier nanoTime) {
@@ -133,6 +136,9 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
     protected Retry retry(QuorateException failure) {
       if (failure.code().retryable()) {
         return Retry.AS_NEW_STEP; // Leadership has moved.
+      } else if (mayLackAcceptance(failure)) {
+        attemptAt(nanoTime.getAsLong() + KEY_POLL_NANOS);
+        return Retry.LATER;
       } else if (!isTransient(failure.code())) {
         return Retry.NEVER;
       }
@@ -149,6 +155,13 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
       return Retry.LATER;
     }
 
+    /** After a reload, the catalog accepts the nodes' new key within a few seconds. */
+    private boolean mayLackAcceptance(QuorateException failure) {
+      return failure.code() == ErrorCode.BACKUP_KEY_UNKNOWN
+          && !BackupWorks.current(job).getRestore()
+          && nanoTime.getAsLong() - startedNanos < KEY_WAIT_NANOS;
+    }
+
     /**
      * Whether a failure may be transient. A manual backup fails at once if the cluster has not
      * reached its store yet, since the address or the key is probably wrong.
@@ -163,10 +176,12 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
           || code == ErrorCode.REVISION_COMPACTED;
     }
 
-    /** A store is configured for each node, so its failures name the node. */
+    /** The store and its keys are configured for each node, so their failures name the node. */
     @Override
     protected BackupStep failed(QuorateException failure) {
-      String node = BackupStore.isOfStore(failure) ? "on node " + copier.nodeId() + ", " : "";
+      boolean isOfNode =
+          BackupStore.isOfStore(failure) || failure.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
+      String node = isOfNode ? "on node " + copier.nodeId() + ", " : "";
       return emptyResult.toBuilder()
           .setError(failure.code().code())
           .setDetail(node + failure.detail())

@@ -1,6 +1,7 @@
 package io.quorate.storage.control.job.backup;
 
 import io.quorate.internal.v1.AdoptBackupStoreRequest;
+import io.quorate.internal.v1.BackupKeys;
 import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.BackupWorkOrBuilder;
 import io.quorate.internal.v1.ClusterRecord;
@@ -32,6 +33,14 @@ final class BackupStores {
           }
           store.setStoreId(request.getStoreId()).setLocation(request.getLocation());
         });
+  }
+
+  /** Records the keys under which nodes may write. */
+  static BackupStoreRecord acceptKeys(BackupKeys keys, CatalogTransaction catalog) {
+    catalog.describe(
+        "backup.accept_keys", "backup-store/" + cluster(catalog).getBackupStore().getStoreId());
+    catalog.detail("keys", String.join(",", keys.getKeyIdsList()));
+    return update(catalog, store -> store.setKeys(keys));
   }
 
   /** Keeps a gap's time, so that the next leaders still know that a backup is needed. */

@@ -185,7 +185,8 @@ final class Backups {
       RestoreBackupRequest request, CatalogTransaction catalog, TenantLimits limits) {
     LostHistory.beforeRestore(request, catalog);
     TenantRecord tenant;
-    JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
+    JobRecord.Builder job =
+        Jobs.create(request.getPriority(), catalog).setWarning(request.getWarning());
     if (request.hasTenant()) {
       CreateTenantRequest.Builder create = request.getTenant().toBuilder();
       if (request.getTrial()) {

@@ -127,7 +127,19 @@ public record RestoreStart(
       BooleanSupplier cancelled,
       BackupStep.Builder result) {
     BackupWork work = BackupWorks.current(job);
-    BackupInfo backup = store.verify(work.getBackupId(), throttle, cancelled);
+    BackupInfo backup;
+    try {
+      backup = store.verify(work.getBackupId(), throttle, cancelled);
+    } catch (QuorateException e) {
+      boolean isUnusable =
+          e.code() == ErrorCode.BACKUP_DAMAGED || e.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
+      Optional<String> earlier =
+          isUnusable && FormatLevel.OPERATIONS.isActiveIn(view)
+              ? new RestoreFallback(store, archiver.ownHistory(), cancelled).find(job)
+              : Optional.empty();
+      result.setFallbackBackupId(earlier.orElseThrow(() -> e)).setDetail(e.detail());
+      return;
+    }
     if (backup.group() != null && !work.getOverwrite()) {
       // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");

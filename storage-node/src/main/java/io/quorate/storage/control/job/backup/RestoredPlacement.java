@@ -51,10 +51,11 @@ final class RestoredPlacement {
 
   private static void warn(List<String> reserved, List<String> kept, JobRecord.Builder job) {
     List<String> lost = reserved.stream().filter(id -> !kept.contains(id)).toList();
-    job.setWarning(
-        lost.isEmpty()
-            ? ""
-            : "the reservation of %s is not restored, because other tenants need such a group or the cluster lacks it: to reserve another, run quorate tenant move, and then quorate tenant reserve-groups"
-                .formatted(String.join(", ", lost)));
+    if (!lost.isEmpty()) {
+      job.setWarning(
+          (job.getWarning().isEmpty() ? "" : job.getWarning() + "; ")
+              + "the reservation of %s is not restored, because other tenants need such a group or the cluster lacks it: to reserve another, run quorate tenant move, and then quorate tenant reserve-groups"
+                  .formatted(String.join(", ", lost)));
+    }
   }
 }

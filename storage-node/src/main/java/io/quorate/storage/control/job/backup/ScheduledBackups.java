@@ -10,9 +10,11 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TestBackupRequest;
 import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.clock.ClusterTime;
@@ -23,6 +25,7 @@ import io.quorate.proto.job.Use;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.admin.tenant.BackupSchedules;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.TaskBackoff;
@@ -33,7 +36,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Starts the backups of schedules and their test restores, and records their outcomes. */
+/** Starts the backups of schedules and their tests, and records their outcomes. */
 public final class ScheduledBackups {
   private ScheduledBackups() {}
 
@@ -155,45 +158,75 @@ public final class ScheduledBackups {
     }
   }
 
-  private static void note(String name, String group, boolean failed, CatalogTransaction catalog) {
+  static void note(String name, String group, boolean failed, CatalogTransaction catalog) {
     var unused =
         BackupSchedules.update(
             name, group, schedule -> schedule.toBuilder().setFailed(failed).build(), catalog);
   }
 
   /**
-   * Starts a trial restore of a completed backup, if its schedule requests one. If the trial can't
-   * start, the backup still completes, and its job records the reason.
+   * Starts a test of a completed backup, if its schedule requests one. If the test can't start, the
+   * backup still completes, and its job records the reason.
    */
   static JobRecord beginTrial(JobRecord ended, CatalogTransaction catalog, TenantLimits limits) {
     BackupWork work = ended.getBackup();
     TenantRecord tenant = work.getTenant();
-    if (!ended.getResult().equals("ok")
-        || work.getKeep() == 0
-        || tenant.getShards() == 0
-        || !tenant.getBackupSchedule().getTrial()) {
+    BackupSchedule schedule =
+        work.getGroup().isEmpty()
+            ? tenant.getBackupSchedule()
+            : catalog
+                .get(CatalogKeys.group(work.getGroup()), GroupRecord.parser())
+                .orElse(GroupRecord.getDefaultInstance())
+                .getBackupSchedule();
+    if (!ended.getResult().equals("ok") || work.getKeep() == 0 || !schedule.getTrial()) {
       return ended;
     }
+    Optional<QuorateException> rejected =
+        catalog.attempt(
+            ended.getActor(),
+            () -> {
+              var unused =
+                  FormatLevels.isActive(FormatLevel.OPERATIONS, catalog)
+                      ? BackupTestJobs.start(test(ended), catalog)
+                      : Backups.restore(trialRestore(ended), catalog, limits);
+            });
+    if (rejected.isEmpty()) {
+      return ended;
+    }
+    note(tenant.getName(), work.getGroup(), true, catalog);
+    JobRecord untried =
+        ended.toBuilder().setError("the backup was not tried: " + rejected.get().detail()).build();
+    catalog.put(CatalogKeys.endedJob(ended.getJobId()), untried);
+    return untried;
+  }
+
+  private static TestBackupRequest test(JobRecord backup) {
+    BackupWork work = backup.getBackup();
+    TestBackupRequest.Builder test =
+        TestBackupRequest.newBuilder().setPriorityValue(backup.getPriorityValue());
+    test.getWorkBuilder()
+        .setBackupId(work.getBackupId())
+        .setTenant(work.getTenant().getName())
+        .setGroup(work.getGroup())
+        .setScheduled(true);
+    return test.build();
+  }
+
+  /** Until all nodes are upgraded, a test is a restore into a temporary tenant. */
+  private static RestoreBackupRequest trialRestore(JobRecord backup) {
+    BackupWork work = backup.getBackup();
+    TenantRecord tenant = work.getTenant();
     RestoreBackupRequest.Builder trial =
         RestoreBackupRequest.newBuilder()
             .setBackupId(work.getBackupId())
             .setSource(tenant.getName())
-            .setPriorityValue(ended.getPriorityValue())
+            .setPriorityValue(backup.getPriorityValue())
             .setTrial(true);
     trial
         .getTenantBuilder()
         .setShards(tenant.getShards())
         .setMaxGroups(work.getPartsCount())
         .addAllAllowedGroups(tenant.getAllowedGroupsList());
-    Optional<QuorateException> rejected =
-        catalog.attempt(ended.getActor(), () -> Backups.restore(trial.build(), catalog, limits));
-    if (rejected.isEmpty()) {
-      return ended;
-    }
-    note(tenant.getName(), "", true, catalog);
-    JobRecord untried =
-        ended.toBuilder().setError("the backup was not tried: " + rejected.get().detail()).build();
-    catalog.put(CatalogKeys.endedJob(ended.getJobId()), untried);
-    return untried;
+    return trial.build();
   }
 }

@@ -51,6 +51,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -157,6 +158,55 @@ class PointInTimeTest {
 
     assertThat(restored(START + 4_000)).isEqualTo("[a] at 4000");
     assertRefused(START + 9_000, "no state between");
+  }
+
+  /**
+   * Late cuts, exclusions, idle periods, elections, a group that archives late, and a lost file.
+   */
+  @Test
+  void theSurveyedTimesAreThoseThatARestoreReaches() throws IOException {
+    Random random = new Random(1);
+    for (int step = 0; step < 80; step++) {
+      CutRecord.Builder template = CutRecord.newBuilder();
+      template.getChangedBuilder().addTenants(GroupHarness.TENANT + random.nextInt(2));
+      cluster.excluded =
+          random.nextInt(3) == 0 ? List.of(GroupHarness.TENANT + random.nextInt(2)) : List.of();
+      cluster.template = template.addAllBusyTenants(cluster.excluded).build();
+      switch (random.nextInt(10)) {
+        case 0 -> cluster.advanceWithoutCuts(1_500);
+        case 1 -> cluster.idle(2_000);
+        case 2 -> cluster.archive();
+        case 3 -> cluster.elect();
+        default -> cluster.put(random.nextBoolean() ? "g1" : "g2", "v" + step);
+      }
+    }
+    cluster.archive("meta");
+    assertSurveyAgrees();
+
+    List<Segment> ofFirstGroup = segments("g1");
+    files.delete("archive.v2.c1c2c3.g1", ofFirstGroup.get(ofFirstGroup.size() / 2).name());
+    assertSurveyAgrees();
+  }
+
+  private void assertSurveyAgrees() throws IOException {
+    PointInTime search = new PointInTime(store, backup, ownHistory, () -> false);
+    for (int tenantId : List.of(0, GroupHarness.TENANT, GroupHarness.TENANT + 2)) {
+      List<ReachableTimes.Period> periods =
+          new ReachableTimes(store, backup, tenantId, ownHistory, new CutRuns())
+              .until(Long.MAX_VALUE);
+      assertThat(periods).hasSizeGreaterThan(tenantId == 0 ? 1 : 0);
+      for (long ms = START + 1_000; ms <= cluster.nowMs; ms += 500) {
+        long at = ms;
+        if (periods.stream().anyMatch(period -> period.fromMs() <= at && at <= period.toMs())) {
+          assertThat(search.find(at, tenantId, true).cut().getAtMs()).isBetween(at - 1_000, at);
+        } else if (periods.stream()
+            .noneMatch(period -> period.fromMs() <= at && at <= period.toMs() + 2_000)) {
+          assertThatThrownBy(
+                  () -> search.find(at, tenantId, true), "tenant %s at %s", tenantId, at - START)
+              .isInstanceOf(QuorateException.class);
+        }
+      }
+    }
   }
 
   @Test

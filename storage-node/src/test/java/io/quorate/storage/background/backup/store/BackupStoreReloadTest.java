@@ -43,6 +43,16 @@ class BackupStoreReloadTest {
   }
 
   @Test
+  void aRetiredKeyStaysUntilItsBackupsAreDeleted() throws IOException {
+    reload.apply(config(first, NEW + "\n" + OLD));
+    var unused = BackupStoreTest.write(store, "b-2", "g1-n1-1.qsnap", "keys");
+    assertThatThrownBy(() -> reload.check(config(first, NEW))).hasMessageContaining("further line");
+
+    store.delete("b-1");
+    assertThatCode(() -> reload.check(config(first, NEW))).doesNotThrowAnyException();
+  }
+
+  @Test
   void aPinnedViewStaysWithItsStore() {
     BackupStore pinned = store.pinned();
 

@@ -445,7 +445,7 @@ class BackupsTest {
   }
 
   @Test
-  void trialsOfTheWholeClusterAreNotScheduled() {
+  void testsOfTheWholeClusterWaitForTheUpgrade() {
     catalog.put(
         CatalogKeys.tenant("system"),
         TenantRecord.newBuilder().setTenantId(1).setName("system").build());
@@ -457,7 +457,7 @@ class BackupsTest {
         .setCron("0 3 * * *")
         .setTimeZone("UTC")
         .setTrial(true);
-    rejects(ErrorCode.INVALID_ARGUMENT, "can't be test-restored", () -> change(change));
+    rejects(ErrorCode.CONFLICT, "needs format level", () -> change(change));
     change.getScheduleBackupsBuilder().getScheduleBuilder().setTrial(false);
     var unused = change(change);
   }

@@ -1,0 +1,96 @@
+package io.quorate.gateway.admin.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.GetBackupStatus;
+import io.quorate.client.admin.BackupRequests.TryBackup;
+import io.quorate.client.admin.BackupRequests.TryBackupStore;
+import io.quorate.client.admin.BackupStatus;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.action.ActionRoutes.Call;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.internal.v1.BackupTestWork;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.internal.v1.SurveyBackupsRequest;
+import io.quorate.internal.v1.TestBackupRequest;
+import io.quorate.proto.catalog.FormatLevel;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Actions that show what can be restored, and that test backups. */
+public record BackupStatusActions(BackupActions backups, CatalogClient client) {
+  private static final long SURVEY_TIMEOUT_MS = 60_000;
+
+  public void mount(ActionRoutes routes) {
+    routes.serve(GetBackupStatus.class, this::status);
+    routes.serve(
+        TryBackup.class,
+        call -> backups.find(call, call.request().backup()).compose(backup -> test(call, backup)));
+    routes.serve(
+        TryBackupStore.class,
+        call -> {
+          FormatLevel.OPERATIONS.require(backups.catalogs().current(), "testing all backups");
+          return begin(call, BackupTestWork.newBuilder(), call.request().priority());
+        });
+  }
+
+  private Future<BackupStatus> status(Call<GetBackupStatus> call) {
+    FormatLevel.OPERATIONS.require(backups.catalogs().current(), "the status of backups");
+    boolean isStaff = call.caller().isStaff();
+    SurveyBackupsRequest.Builder request =
+        SurveyBackupsRequest.newBuilder().setOwnBackups(!isStaff);
+    String tenant = call.request().tenant();
+    if (tenant != null) {
+      request.setTenantId(backups.catalogs().tenantOf(call.caller(), tenant).getTenantId());
+    } else if (!isStaff) {
+      request.setTenantId(call.caller().tenantId());
+    }
+    return client
+        .surveyBackups(request.build(), SURVEY_TIMEOUT_MS)
+        .map(
+            found ->
+                isStaff
+                    ? found
+                    : new BackupStatus(
+                        found.checkedAt(),
+                        found.archive(),
+                        found.tenants(),
+                        found.backups(),
+                        List.of(),
+                        found.complete()));
+  }
+
+  private Future<JobInfo> test(Call<TryBackup> call, BackupInfo backup) {
+    CatalogView catalog = backups.catalogs().current();
+    if (backup.shards() > 0 && !FormatLevel.OPERATIONS.isActiveIn(catalog)) {
+      // Nodes of earlier versions test a backup by restoring it into a temporary tenant.
+      RestoreBackupRequest.Builder trial =
+          RestoreRequests.newTenant(backup, backup.tenant(), call.caller())
+              .clearReservedGroups()
+              .setPriority(BackupActions.priority(call, call.request().priority()))
+              .setTrial(true);
+      return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(trial));
+    }
+    FormatLevel.OPERATIONS.require(catalog, "testing the backup of a cluster or group");
+    BackupTestWork.Builder work =
+        BackupTestWork.newBuilder()
+            .setBackupId(backup.backupId())
+            .setTenant(backup.tenant())
+            .setGroup(Objects.requireNonNullElse(backup.group(), ""))
+            .setRequestedBy(call.caller().isStaff() ? 0 : call.caller().tenantId());
+    return begin(call, work, call.request().priority());
+  }
+
+  private Future<JobInfo> begin(
+      Call<?> call, BackupTestWork.Builder work, @Nullable String priority) {
+    TestBackupRequest.Builder test =
+        TestBackupRequest.newBuilder()
+            .setWork(work)
+            .setPriority(BackupActions.priority(call, priority));
+    return backups.begin(call, CatalogChange.newBuilder().setTestBackup(test));
+  }
+}

@@ -1,0 +1,131 @@
+package io.quorate.storage.background.backup.survey;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.backup.BackupTimes;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.background.backup.archive.ArchiveLosses;
+import io.quorate.storage.background.backup.archive.ChangeArchive;
+import io.quorate.storage.background.backup.archive.Segment;
+import io.quorate.storage.background.backup.store.BackupLedger.Mark;
+import io.quorate.storage.background.backup.store.BackupLedger.State;
+import io.quorate.storage.background.backup.store.BackupStore;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Examines the files of a cluster's archive without reading their changes. It keeps the ledger's
+ * marks of missing files current, and finds the keys that the files need. Thread-safe; blocks.
+ */
+final class ArchiveInventory {
+  private static final int MAX_CACHED_KEYS = 10_000;
+
+  /** By the ledger's subject of a segment. */
+  private final Cache<String, Optional<String>> keyIds =
+      Caffeine.newBuilder().maximumSize(MAX_CACHED_KEYS).executor(Runnable::run).build();
+
+  void invalidate() {
+    keyIds.invalidateAll();
+  }
+
+  /**
+   * Examines the segments since a time, and returns the ids of their keys.
+   *
+   * @param store gets the marks
+   * @param listed the same store, as the survey sees it
+   * @param backups the usable backups
+   */
+  SortedSet<String> examine(
+      BackupStore store,
+      BackupStore listed,
+      SurveyedCluster cluster,
+      List<BackupInfo> backups,
+      long fromMs)
+      throws IOException {
+    SortedSet<String> found = new TreeSet<>();
+    // Meta comes first, so that the groups' later listings lead to as many of its cuts as possible.
+    Set<String> groupIds = new LinkedHashSet<>(List.of(CatalogKeys.GROUP));
+    ChangeArchive.all(listed, cluster.clusterId())
+        .forEach(archive -> groupIds.add(archive.groupId()));
+    groupIds.addAll(cluster.archivedRevisions().keySet());
+    for (String groupId : groupIds) {
+      ChangeArchive archive = new ChangeArchive(listed, cluster.clusterId(), groupId);
+      List<Segment> all =
+          listed.files().list(archive.directory()).stream()
+              .flatMap(name -> Segment.parse(name).stream())
+              .toList();
+      Map<String, Mark> marks = listed.ledger().marks(archive.subject(""));
+      long saved = savedRevision(groupId, backups, fromMs + ChangeArchive.CLOCK_SLACK_MS);
+      long archived = cluster.archivedRevisions().getOrDefault(groupId, 0L);
+      for (long revision : ArchiveLosses.missing(all, saved, archived)) {
+        String subject = archive.subject(Long.toString(revision));
+        if (!marks.containsKey(subject)) {
+          store.ledger().note(subject, State.MISSING, "");
+        }
+      }
+      for (Mark mark : marks.values()) {
+        if (isOutdated(mark, archive, all, cluster.nowMs())) {
+          store.cleanUp(() -> store.ledger().clear(mark.subject()));
+        } else if (mark.state() == State.ENCRYPTED && !mark.isLoss(store.keyIds())) {
+          found.add(mark.keyId());
+        }
+      }
+      List<Segment> readable = archive.list(fromMs).segments();
+      if (!readable.isEmpty()) {
+        addKeyIds(archive, readable, found);
+      }
+    }
+    return found;
+  }
+
+  /** The group's lowest revision in the backups since a time. */
+  private static long savedRevision(String groupId, List<BackupInfo> backups, long fromMs) {
+    return backups.stream()
+        .filter(backup -> BackupTimes.stateMs(backup) >= fromMs)
+        .flatMap(backup -> backup.history().stream())
+        .filter(point -> point.groupId().equals(groupId))
+        .mapToLong(BackupInfo.History::revision)
+        .min()
+        .orElse(Long.MAX_VALUE - 1);
+  }
+
+  /** Whether a missing file is back, or a marked one must have been pruned. */
+  private static boolean isOutdated(
+      Mark mark, ChangeArchive archive, List<Segment> all, long nowMs) {
+    if (mark.atMs() < nowMs - ChangeArchive.KEPT_MS) {
+      return true;
+    }
+    String name = mark.subject().substring(archive.subject("").length());
+    return mark.state() == State.MISSING
+        && name.matches("\\d{1,18}")
+        && all.stream().anyMatch(segment -> segment.spans(Long.parseLong(name)));
+  }
+
+  /** Keys change rarely, so the segments between two with the same key are not opened. */
+  private void addKeyIds(ChangeArchive archive, List<Segment> segments, Set<String> found)
+      throws IOException {
+    Optional<String> first = keyId(archive, segments.get(0));
+    Optional<String> last = keyId(archive, segments.get(segments.size() - 1));
+    first.ifPresent(found::add);
+    last.ifPresent(found::add);
+    if (!first.equals(last) && segments.size() > 2) {
+      int middle = segments.size() / 2;
+      addKeyIds(archive, segments.subList(0, middle + 1), found);
+      addKeyIds(archive, segments.subList(middle, segments.size()), found);
+    }
+  }
+
+  private Optional<String> keyId(ChangeArchive archive, Segment segment) {
+    BackupStore store = archive.store();
+    return keyIds.get(
+        archive.subject(segment.name()),
+        absent -> store.access(() -> store.keyIdOf(archive.directory(), segment.name())));
+  }
+}

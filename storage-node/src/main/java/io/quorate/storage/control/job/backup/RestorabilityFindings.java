@@ -1,0 +1,117 @@
+package io.quorate.storage.control.job.backup;
+
+import io.quorate.client.admin.ArchiveLoss;
+import io.quorate.client.admin.BackupCondition;
+import io.quorate.client.admin.BackupStatus;
+import io.quorate.client.admin.RestorableTimes;
+import io.quorate.internal.v1.Finding;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.platform.finding.Findings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+
+/** Health findings about what can be restored, from a survey of the store. Pure. */
+public final class RestorabilityFindings {
+  /** A lost file stays lost, so its finding ends. The gap remains in the status of backups. */
+  private static final Duration LOSS_IS_NEW = Duration.ofDays(1);
+
+  private RestorabilityFindings() {}
+
+  static List<Finding> of(BackupStatus status, List<RestorableTimes> lagging) {
+    List<Finding> findings = new ArrayList<>();
+    List<BackupCondition> damaged = inState(status, BackupCondition.DAMAGED);
+    if (!damaged.isEmpty()) {
+      findings.add(
+          Findings.warning(
+              "backup_damaged",
+              "These backups are damaged, and can't be restored: " + ids(damaged) + ".",
+              "Make a new backup, and delete the damaged ones. To see the causes: quorate backup status"));
+    }
+    List<BackupCondition> locked = inState(status, BackupCondition.KEY_MISSING);
+    if (!locked.isEmpty()) {
+      String keyIds =
+          BackupFindings.firstOf(
+              locked.stream().flatMap(one -> one.keyIds().stream()).distinct().toList());
+      findings.add(
+          Findings.warning(
+              "backup_key_missing",
+              "The nodes lack a key for these backups: %s. Their files are under the keys %s."
+                  .formatted(ids(locked), keyIds),
+              "Add the key on a further line of backup.key_file; it can be the master key. If it is lost, make a new backup, and delete these."));
+    }
+    List<String> losses = newLosses(status).stream().map(ArchiveLoss::problem).toList();
+    if (!losses.isEmpty()) {
+      findings.add(
+          Findings.warning(
+              "archive_damaged",
+              "Some times can't be restored, because of these files: "
+                  + BackupFindings.firstOf(losses)
+                  + ".",
+              "Run quorate backup create --cluster. If you can bring the files or their key back, do so, and run: quorate backup try --all"));
+    }
+    lagging.stream()
+        .map(RestorableTimes::newestAt)
+        .filter(Objects::nonNull)
+        .min(Comparator.comparing(Instant::parse))
+        .ifPresent(
+            oldest ->
+                findings.add(
+                    Findings.warning(
+                        "restore_point_old",
+                        "The newest changes of %s can't be restored. The oldest of their last restorable times is %s."
+                            .formatted(
+                                BackupFindings.firstOf(
+                                    lagging.stream().map(RestorableTimes::tenant).toList()),
+                                oldest),
+                        "Remove the cause that another finding names, and make a new backup. See: quorate backup status")));
+    return findings;
+  }
+
+  /** Each node reports a failure of the store by itself. */
+  static List<Finding> ofFailure(RuntimeException failure) {
+    if (failure instanceof CancellationException
+        || (failure instanceof QuorateException known
+            && (BackupStore.isOfStore(known) || known.code().retryable()))) {
+      return List.of();
+    }
+    String reason = failure instanceof QuorateException known ? known.detail() : failure.toString();
+    return List.of(
+        Findings.warning(
+            "backup_status_unknown",
+            "The cluster can't tell what it can restore: " + reason + ".",
+            "Check that the nodes can write to the backup store, and run: quorate backup try --all"));
+  }
+
+  /** The tenants that have a backup, but whose archived times end longer ago than they should. */
+  static List<RestorableTimes> lagging(BackupStatus status, long allowedMs) {
+    Instant limit = Instant.parse(status.checkedAt()).minusMillis(allowedMs);
+    return status.tenants().stream()
+        .filter(
+            times ->
+                status.archive()
+                    && times.newestAt() != null
+                    && Instant.parse(times.newestAt()).isBefore(limit))
+        .toList();
+  }
+
+  public static List<ArchiveLoss> newLosses(BackupStatus status) {
+    Instant since = Instant.parse(status.checkedAt()).minus(LOSS_IS_NEW);
+    return status.archiveLosses().stream()
+        .filter(loss -> Instant.parse(loss.foundAt()).isAfter(since))
+        .toList();
+  }
+
+  private static List<BackupCondition> inState(BackupStatus status, String state) {
+    return status.backups().stream().filter(backup -> backup.state().equals(state)).toList();
+  }
+
+  private static String ids(List<BackupCondition> backups) {
+    return BackupFindings.firstOf(backups.stream().map(BackupCondition::backupId).toList());
+  }
+}
