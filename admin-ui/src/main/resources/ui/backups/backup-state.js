@@ -11,6 +11,7 @@ import { badge } from '../components/parts.js';
 
 /** @param {Backup} backup @param {Job[]} restores */
 export function backupKind(backup, restores) {
+  if (backup.upload) return 'Uploaded';
   return backup.scheduled
     ? 'Scheduled'
     : restores.some((job) => job.saved_as === backup.backup_id)

@@ -24,6 +24,7 @@ import { backupKind, testError, testResult } from './backup-state.js';
 import { periodTable, problemList, tenantTable, testAllAction } from './restorable.js';
 import { scheduleTable } from './schedules.js';
 import { groupScope, scopeField, scopeName, scopeOf } from './scope.js';
+import './file-dialog.js';
 import './restored.js';
 
 /** @typedef {Api['Backup']} Backup */
@@ -55,6 +56,7 @@ export class BackupsPage extends Page {
     allTimes: { state: true },
     restores: { state: true },
     filter: { state: true },
+    transfer: { state: true },
   };
 
   constructor() {
@@ -82,6 +84,8 @@ export class BackupsPage extends Page {
     this.expected = '';
     /** How many dialogs the user has asked for. */
     this.askedDialogs = 0;
+    /** The open download, or without a backup the upload. @type {{backup: Backup | null} | null} */
+    this.transfer = null;
   }
 
   /** A job that has ended may have written one. */
@@ -190,7 +194,7 @@ export class BackupsPage extends Page {
     this.openPrepared(async () => {
       const tenant = backup.tenants[0]?.name;
       const earliest = tenant && (await rangeOf(tenant)).earliest;
-      const isArchived = !!earliest && Date.parse(earliest) <= Date.parse(backup.created_at);
+      const isArchived = !backup.upload && !!earliest && Date.parse(earliest) <= Date.parse(backup.created_at);
       return action(backup, this.session.isOwner(), isArchived);
     });
   }
@@ -206,6 +210,7 @@ export class BackupsPage extends Page {
     const owned = this.session.isStaff() ? undefined : this.session.user?.tenant;
     return html`<div class="section-head">
         <h1 id="backups">Backups</h1>
+        ${this.session.mayAdminister() || this.session.mayOwn() ? html`<button @click=${() => this.openTransfer(null)}>Upload…</button>` : nothing}
         ${
           this.session.maySnapshot() || this.session.mayOwn()
             ? html`<button class="primary" @click=${this.backUp}>
@@ -221,7 +226,28 @@ export class BackupsPage extends Page {
         (tenant) => tenant.name,
         (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`,
       )}
-      ${this.dialog()}`;
+      ${this.dialog()} ${this.transferDialog()}`;
+  }
+
+  /** @param {Backup | null} backup */
+  openTransfer(backup) {
+    this.askedDialogs++;
+    this.outcome = '';
+    this.transfer = { backup };
+  }
+
+  transferDialog() {
+    if (!this.transfer) return nothing;
+    const transferred = (/** @type {CustomEvent<string>} */ { detail }) => {
+      this.outcome = detail;
+      this.load();
+    };
+    return html`<q-backup-file
+      .backup=${this.transfer.backup}
+      .mayChooseKey=${this.session.mayAdminister() || this.session.mayOwn()}
+      @transferred=${transferred}
+      @closed=${() => (this.transfer = null)}
+    ></q-backup-file>`;
   }
 
   /** The backups and restores in progress. */
@@ -343,6 +369,7 @@ export class BackupsPage extends Page {
         ? [{ label: 'Restore…', choose: () => this.restore(backup, restoreAction) }]
         : []),
       ...(mayRestore ? [{ label: 'Restore in place…', choose: () => this.restore(backup, restoreInPlaceAction) }] : []),
+      { label: 'Download…', choose: () => this.openTransfer(backup) },
       item('verify', 'Verify'),
       item('try', 'Test'),
       ...(this.session.mayOperate() || this.session.mayOwn() ? [item('delete', 'Delete')] : []),

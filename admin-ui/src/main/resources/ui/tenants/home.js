@@ -95,7 +95,8 @@ class LastBackup extends Page {
 
   render() {
     const { lists } = this;
-    const last = lists?.backups.toSorted((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at))[0];
+    const made = lists?.backups.filter((backup) => !backup.upload);
+    const last = made?.toSorted((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at))[0];
     const next = lists?.schedules[0]?.next_at;
     /** @type {(time: string, words: (span: string) => string) => unknown} */
     const when = (time, words) =>

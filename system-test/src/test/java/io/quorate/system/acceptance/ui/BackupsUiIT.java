@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The page of backups, on a cluster without an archive. */
 @SlowTest
@@ -85,6 +87,36 @@ final class BackupsUiIT {
     assertThat(menu.count()).isOne();
     screen.heading("Backups").click();
     assertThat(menu.count()).isZero();
+  }
+
+  @Test
+  void aBackupIsDownloadedWithANewKeyAndUploadedAgain(@TempDir Path directory) throws IOException {
+    byte[] value = new byte[1_500_000];
+    new Random(1).nextBytes(value);
+    String backup;
+    try (QuorateClient owner = cluster.client("default")) {
+      var unused = owner.kv().put("large", value);
+      backup = backUp();
+      var unusedDeletion = owner.kv().delete("large");
+    }
+    open("default").button("Actions for " + backup).click();
+    screen.button("Download…").click();
+    Path key = screen.page.waitForDownload(screen.button("Create and save a key")::click).path();
+    assertThat(screen.shoot("backups-download").axe()).isEmpty();
+    Path file = directory.resolve("default.qbackup");
+    screen.page.waitForDownload(screen.button("Download")::click).saveAs(file);
+    screen.waitForText("Backup " + backup + " downloaded.");
+
+    screen.button("Upload…").click();
+    screen.page.locator("[type=file]").setInputFiles(file);
+    screen.page.getByLabel("Key, if the file").fill("not a key");
+    screen.button("Upload").click();
+    screen.waitForText("The key must be 32 bytes in base64.");
+    screen.page.getByLabel("Key, if the file").fill(Files.readString(key).strip());
+    screen.button("Upload").click();
+    screen.waitForText("uploaded and checked.");
+    screen.page.locator("tr:has-text('upload-'):has-text('Uploaded')").waitFor();
+    screen.shoot("backups-uploaded");
   }
 
   @Test
