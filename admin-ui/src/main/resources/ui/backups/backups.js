@@ -210,14 +210,16 @@ export class BackupsPage extends Page {
     const owned = this.session.isStaff() ? undefined : this.session.user?.tenant;
     return html`<div class="section-head">
         <h1 id="backups">Backups</h1>
-        ${this.session.mayAdminister() || this.session.mayOwn() ? html`<button @click=${() => this.openTransfer(null)}>Upload…</button>` : nothing}
-        ${
-          this.session.maySnapshot() || this.session.mayOwn()
-            ? html`<button class="primary" @click=${this.backUp}>
-                ${icon('camera')}${owned ? `Back up ${owned}…` : 'Back up…'}
-              </button>`
-            : nothing
-        }
+        <div class="title">
+          ${this.session.mayAdminister() || this.session.mayOwn() ? html`<button @click=${() => this.openTransfer(null)}>Upload…</button>` : nothing}
+          ${
+            this.session.maySnapshot() || this.session.mayOwn()
+              ? html`<button class="primary" @click=${this.backUp}>
+                  ${icon('camera')}${owned ? `Back up ${owned}…` : 'Back up…'}
+                </button>`
+              : nothing
+          }
+        </div>
       </div>
       ${this.notices()} ${this.progress(this.running())} ${this.list()} ${this.restorable()} ${this.times()}
       ${this.schedule(owned)}
