@@ -9,6 +9,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.RestoreTally;
+import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
@@ -98,18 +99,16 @@ public record BackupJob(JobRecord record) implements Job {
 
   private static String description(BackupWork work) {
     String tenant = work.getTenant().getName();
-    String subject =
-        !work.getGroup().isEmpty()
-            ? "the group " + work.getGroup()
-            : tenant.equals(Principal.SYSTEM_TENANT) ? "the cluster" : tenant;
-    if (!work.getRestore()) {
-      return "Back up " + subject + (work.getKeep() > 0 ? " on schedule" : "");
-    } else if (work.getTrial()) {
-      return "Test a backup of " + work.getSource();
-    }
-    return work.getOverwrite()
-        ? "Restore " + subject + " in place"
-        : "Restore a backup into " + subject;
+    String scheduled = work.getKeep() > 0 ? " on schedule" : "";
+    String subject = tenant.equals(Principal.SYSTEM_TENANT) ? "the cluster" : tenant;
+    return switch (BackupWorkKind.of(work)) {
+      case TENANT_BACKUP, CLUSTER_BACKUP -> "Back up " + subject + scheduled;
+      case GROUP_BACKUP -> "Back up the group " + work.getGroup() + scheduled;
+      case NEW_TENANT_RESTORE, CLUSTER_RESTORE -> "Restore a backup into " + subject;
+      case TRIAL_RESTORE -> "Test a backup of " + work.getSource();
+      case TENANT_IN_PLACE -> "Restore " + subject + " in place";
+      case GROUP_IN_PLACE -> "Restore the group " + work.getGroup() + " in place";
+    };
   }
 
   private @Nullable String warning(BackupWork work) {

@@ -10,6 +10,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.backup.ShardScopes;
+import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.clock.ClusterTime;
@@ -57,7 +58,7 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
     CatalogView catalog = catalogs.get();
     BackupWork work = job.getBackup();
     List<BackupPart> parts = new ArrayList<>(work.getPartsList());
-    if (work.getTenant().getShards() == 0 && work.getGroup().isEmpty()) {
+    if (BackupWorkKind.of(work) == BackupWorkKind.CLUSTER_BACKUP) {
       parts.add(writer.write(work, meta, catalog));
     }
     BackupStore store = writer.store().pinned();

@@ -36,6 +36,7 @@ final class InPlaceRestore {
   private static final long MAX_CHANGES_BYTES = 32L << 20;
 
   private final BackupReader reader;
+  private final RestoreTargets targets;
   private final BackupInfo backup;
   private final long savedRevision;
 
@@ -50,11 +51,18 @@ final class InPlaceRestore {
   /**
    * @param savedRevision the group's revision at which its current keys were backed up
    */
-  InPlaceRestore(BackupReader reader, BackupInfo backup, String groupId, long savedRevision) {
+  InPlaceRestore(
+      BackupReader reader,
+      RestoreTargets targets,
+      BackupInfo backup,
+      String groupId,
+      long savedRevision) {
     this.reader = reader;
+    this.targets = targets;
     this.backup = backup;
     this.savedRevision = savedRevision;
-    this.groups = reader.work.hasScope() || reader.hasMovedShards() ? any -> true : groupId::equals;
+    this.groups =
+        reader.work.hasScope() || targets.hasMovedShards() ? any -> true : groupId::equals;
     // After a rollback of the disks, routes can differ from the backup without any handover.
     this.parts =
         BackupCuts.dataParts(reader.narrowed(backup)).stream()
@@ -113,7 +121,7 @@ final class InPlaceRestore {
   void preview(List<KeyRange> ranges) throws IOException {
     readChanges();
     try (StateView view = reader.group.confirmedView()) {
-      reader.requireShards(view);
+      targets.requireShards(view);
       compare(
           view,
           view.position().revision(),
@@ -136,7 +144,7 @@ final class InPlaceRestore {
           (storeKey, wanted, stored) -> {
             reader.batch.keyRead();
             byte[] key = StoreKeys.keyOf(storeKey);
-            Destination place = reader.place(storeKey, key).orElse(null);
+            Destination place = targets.place(storeKey, key).orElse(null);
             if (place == null) {
               return;
             }
@@ -154,7 +162,7 @@ final class InPlaceRestore {
 
   /** Buffers the archived changes, and fails if they exceed the memory limit. */
   void readChanges() throws IOException {
-    reader.forEachChange(backup, groups, this::change);
+    reader.forEachChange(backup, targets, groups, this::change);
   }
 
   private void change(byte[] key, Version version) {

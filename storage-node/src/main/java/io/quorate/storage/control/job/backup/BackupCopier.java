@@ -7,6 +7,7 @@ import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.backup.ShardScopes;
+import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.storage.background.backup.create.BackupCompletion;
 import io.quorate.storage.background.backup.create.BackupWriter;
@@ -63,26 +64,31 @@ public record BackupCopier(
     store.requireIdentity();
     BackupWork work = BackupWorks.current(job);
     CatalogView view = work.hasScope() ? ShardScopes.narrow(catalog.get(), work) : catalog.get();
-    BackgroundThrottle paced = (work.getRestore() ? restores : throttle).withPriority(priority);
-    BackupWriter writer = new BackupWriter(store, nodeId, paced, cancelled, copied);
-    if (!work.getRestore() && group.isMeta()) {
-      result.mergeFrom(
-          new BackupCompletion(writer, witness, copyBeganAtMs.getAsLong())
-              .complete(job, group, catalog));
-    } else if (!work.getRestore()) {
-      result.setPart(writer.write(work, group, view));
-    } else if (group.isMeta()) {
+    BackupWorkKind kind = BackupWorkKind.of(work);
+    BackgroundThrottle paced = (kind.isBackup() ? throttle : restores).withPriority(priority);
+    if (kind.isBackup()) {
+      BackupWriter writer = new BackupWriter(store, nodeId, paced, cancelled, copied);
+      if (group.isMeta()) {
+        result.mergeFrom(
+            new BackupCompletion(writer, witness, copyBeganAtMs.getAsLong())
+                .complete(job, group, catalog));
+      } else {
+        result.setPart(writer.write(work, group, view));
+      }
+      return;
+    }
+    if (group.isMeta()) {
       restoreStart.run(group, job, view, paced, cancelled, result);
-    } else {
-      if (work.getTenant().getShards() == 0 && !work.getOverwrite()) {
-        releaseBootstrapShards(group, view);
-      }
-      long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
-      BackupReader reader = new BackupReader(store, group, work, paced, cancelled, copied, saved);
-      reader.restore(job, view);
-      if (work.getOverwrite()) {
-        result.setCounts(reader.differences().getCounts());
-      }
+      return;
+    }
+    if (kind == BackupWorkKind.CLUSTER_RESTORE) {
+      releaseBootstrapShards(group, view);
+    }
+    long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
+    BackupReader reader = new BackupReader(store, group, work, paced, cancelled, copied, saved);
+    reader.restore(job, view);
+    if (kind.isInPlace()) {
+      result.setCounts(reader.differences().getCounts());
     }
   }
 

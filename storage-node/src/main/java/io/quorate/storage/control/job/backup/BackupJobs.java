@@ -11,6 +11,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.backup.RestoreTally;
+import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.LostShards;
@@ -115,8 +116,7 @@ public final class BackupJobs implements JobKind {
   public Stream<Affected> furtherTenants(JobRecord job, CatalogTransaction catalog) {
     if (job.getOverwrite().hasScope()) {
       return GroupRestores.affected(job, catalog.placement());
-    } else if (BackupJob.filledTenant(job).filter(filled -> filled.getShards() == 0).isEmpty()
-        || job.getBackup().getTrial()) {
+    } else if (BackupWorkKind.of(job.getBackup()) != BackupWorkKind.CLUSTER_RESTORE) {
       return Stream.empty();
     }
     return catalog.placement().view().getTenantsList().stream()
@@ -196,25 +196,39 @@ public final class BackupJobs implements JobKind {
         warn(step.getWarning(), job);
       }
     }
-    if (work.getTrial() && others.isEmpty()) {
-      remove(work, catalog);
-    } else if (work.getOverwrite() && work.getPrefix().isEmpty() && others.isEmpty()) {
-      // A later loss would have failed this job.
-      if (work.hasScope()) {
-        GroupRestores.clearLostShards(work.getScope(), catalog);
-      }
-      catalog
-          .findTenant(work.getTenant().getTenantId())
-          .filter(LostShards::isDamaged)
-          .map(damaged -> VersionLosses.withAll(damaged, catalog.nowMs()))
-          .ifPresent(whole -> catalog.put(whole.toBuilder().clearLostShards().build()));
-    } else if (work.getRestore() && !work.getOverwrite() && others.isEmpty()) {
-      restored(work, catalog)
-          .filter(tenant -> !work.getSuspendedList().contains(tenant.getName()))
-          .filter(tenant -> !isOfSuspended(tenant, work, catalog))
-          .map(tenant -> tenant.toBuilder().clearSuspended().build())
-          .forEach(catalog::put);
+    if (others.isEmpty()) {
+      finish(work, catalog);
     }
+  }
+
+  /** Changes the tenants of a phase whose groups have all done their part. */
+  private static void finish(BackupWork.Builder work, CatalogTransaction catalog) {
+    switch (BackupWorkKind.of(work)) {
+      case TENANT_BACKUP, GROUP_BACKUP, CLUSTER_BACKUP -> {}
+      case TRIAL_RESTORE -> remove(work, catalog);
+      case TENANT_IN_PLACE, GROUP_IN_PLACE -> clearLostShards(work, catalog);
+      case NEW_TENANT_RESTORE, CLUSTER_RESTORE ->
+          restored(work, catalog)
+              .filter(tenant -> !work.getSuspendedList().contains(tenant.getName()))
+              .filter(tenant -> !isOfSuspended(tenant, work, catalog))
+              .map(tenant -> tenant.toBuilder().clearSuspended().build())
+              .forEach(catalog::put);
+    }
+  }
+
+  /** A restore of all keys makes lost shards whole. A later loss would have failed the job. */
+  private static void clearLostShards(BackupWork.Builder work, CatalogTransaction catalog) {
+    if (!work.getPrefix().isEmpty()) {
+      return;
+    }
+    if (work.hasScope()) {
+      GroupRestores.clearLostShards(work.getScope(), catalog);
+    }
+    catalog
+        .findTenant(work.getTenant().getTenantId())
+        .filter(LostShards::isDamaged)
+        .map(damaged -> VersionLosses.withAll(damaged, catalog.nowMs()))
+        .ifPresent(whole -> catalog.put(whole.toBuilder().clearLostShards().build()));
   }
 
   /**
@@ -225,15 +239,15 @@ public final class BackupJobs implements JobKind {
     String backupId = step.getFallbackBackupId();
     work.setBackupId(backupId);
     catalog.detail("fallback", backupId);
-    String note = RestoreChecks.fallbackNote(step.getDetail(), backupId);
-    job.setTarget("backup/" + backupId)
-        .setWarning(job.getWarning().isEmpty() ? note : job.getWarning() + "; " + note);
+    warn(
+        RestoreChecks.fallbackNote(step.getDetail(), backupId),
+        job.setTarget("backup/" + backupId));
   }
 
   /** Whether the restored copy's source tenant was suspended in the meantime. */
   private static boolean isOfSuspended(
       TenantRecord copy, BackupWork.Builder work, CatalogTransaction catalog) {
-    return work.getTenant().getShards() > 0
+    return BackupWorkKind.of(work).createsOneTenant()
         && catalog.tenants().stream()
             .filter(TenantRecord::getSuspended)
             .anyMatch(tenant -> tenant.getTenantId() == copy.getRestoredBy());
@@ -242,7 +256,7 @@ public final class BackupJobs implements JobKind {
   /** The tenants that a restore creates. */
   private static Stream<TenantRecord> restored(
       BackupWork.Builder work, CatalogTransaction catalog) {
-    return work.getTenant().getShards() > 0
+    return BackupWorkKind.of(work).createsOneTenant()
         ? Stream.of(catalog.tenant(work.getTenant().getName()))
         : catalog.tenants().stream().filter(tenant -> tenant.getShards() > 0);
   }
@@ -258,7 +272,7 @@ public final class BackupJobs implements JobKind {
     if (job.hasOverwrite()) {
       job.getOverwriteBuilder().clearGroups();
     }
-    if (work.getRestore() && work.getTenant().getShards() > 0) {
+    if (BackupWorkKind.of(work).createsOneTenant()) {
       remove(work, catalog);
     }
   }

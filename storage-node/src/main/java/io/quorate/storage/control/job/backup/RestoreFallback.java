@@ -6,13 +6,13 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.background.backup.store.BackupCuts;
 import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
-import io.quorate.storage.background.backup.store.BackupTenants;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -34,15 +34,14 @@ record RestoreFallback(
   Optional<String> find(JobRecord job) {
     BackupWork work = BackupWorks.current(job);
     // Once records of the catalog are written, the restore must continue with their backup.
-    if (work.getUntilMs() == 0 || work.hasCut() || !work.getGroup().isEmpty()) {
+    if (work.getUntilMs() == 0
+        || work.hasCut()
+        || BackupWorkKind.of(work) == BackupWorkKind.GROUP_IN_PLACE) {
       return Optional.empty();
     }
     try {
       BackupInfo unusable = store.read(work.getBackupId());
-      int tenantId =
-          work.getTenant().getShards() == 0
-              ? 0
-              : BackupTenants.source(unusable, work.getSource()).tenantId();
+      int tenantId = RestoreStart.tenantId(work, unusable);
       Cut wanted = cut(unusable, tenantId, work.getUntilMs());
       // Owners can't see the backups of the whole cluster.
       boolean isOwner =

@@ -13,6 +13,7 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreCatalogRequest;
 import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -127,6 +128,7 @@ public record RestoreStart(
       BooleanSupplier cancelled,
       BackupStep.Builder result) {
     BackupWork work = BackupWorks.current(job);
+    BackupWorkKind kind = BackupWorkKind.of(work);
     BackupInfo backup;
     try {
       backup = store.verify(work.getBackupId(), throttle, cancelled);
@@ -140,7 +142,7 @@ public record RestoreStart(
       result.setFallbackBackupId(earlier.orElseThrow(() -> e)).setDetail(e.detail());
       return;
     }
-    if (backup.group() != null && !work.getOverwrite()) {
+    if (backup.group() != null && !kind.isInPlace()) {
       // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
@@ -152,19 +154,17 @@ public record RestoreStart(
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
     BackupWork found = reaching(work, target.cut());
     result.putAllRevisions(found.getRevisionsMap());
-    if (work.getUntilMs() != 0 && work.getOverwrite()) {
+    if (work.getUntilMs() != 0 && kind.isInPlace()) {
 
       new BackupReader(store, meta, found, throttle, cancelled, new LongAdder(), 0)
           .requireFewChanges(view);
     }
-    if (work.getTenant().getShards() > 0
-        && !work.getOverwrite()
-        && FormatLevel.AUTHORS.isActiveIn(view)) {
+    if (kind.createsOneTenant() && FormatLevel.AUTHORS.isActiveIn(view)) {
       List<VersionRuleInfo> rules = BackupTenants.source(backup, work.getSource()).keepVersions();
       result.addAllVersionRules(VersionRuleRecords.checked(VersionRuleRecords.records(rules)));
     }
     audit(meta, job);
-    if (work.getTenant().getShards() > 0 || work.getOverwrite()) {
+    if (kind != BackupWorkKind.CLUSTER_RESTORE) {
       return;
     }
     if (target.cut().hasCatalog()) {
@@ -227,7 +227,7 @@ public record RestoreStart(
 
   /** A cluster restore keeps a damaged tenant marked as such, but a tenant's restore would not. */
   private static void requireWhole(BackupInfo backup, BackupWork work) {
-    if (work.getTenant().getShards() == 0) {
+    if (!BackupWorkKind.of(work).isOfOneTenant()) {
       return;
     }
     Optional<String> damage =
@@ -273,10 +273,10 @@ public record RestoreStart(
   }
 
   /** The restored tenant's id in the backup; 0 if all tenants are restored. */
-  private static int tenantId(BackupWork work, BackupInfo backup) {
-    return work.getTenant().getShards() == 0
-        ? 0
-        : BackupTenants.source(backup, work.getSource()).tenantId();
+  static int tenantId(BackupWork work, BackupInfo backup) {
+    return BackupWorkKind.of(work).isOfOneTenant()
+        ? BackupTenants.source(backup, work.getSource()).tenantId()
+        : 0;
   }
 
   private void write(Group meta, JobRecord job, RestoreCatalogRequest.Builder batch) {

@@ -2,20 +2,14 @@ package io.quorate.storage.background.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.internal.v1.BackupWork;
-import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
-import io.quorate.storage.background.backup.restore.BackupReader;
-import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.platform.config.BackupConfig;
-import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.AccessDeniedException;
@@ -30,7 +24,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.ServiceLoader;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,34 +62,6 @@ final class DirectoryBackupStoreTest extends BackupStoreTest {
             .orElseThrow()
             .open(Optional.empty(), Optional.of(directory), Optional.empty());
     assertThat(backups.list()).containsExactly(backups.verify(ID));
-  }
-
-  @Test
-  void aKeyThatIsShorterThanThePrefixIsNotRestored() throws IOException {
-    write(ID, "2026-12-31T00:00:00Z");
-    byte[] prefix = {'a', 0};
-    BackupWork.Builder work =
-        BackupWork.newBuilder()
-            .setBackupId(ID)
-            .addGroups("g2")
-            .setPrefix(ByteString.copyFrom(prefix));
-    work.getTenantBuilder().setTenantId(3).setShards(2);
-    CatalogView.Builder catalog = CatalogView.newBuilder();
-    catalog.addRoutesBuilder().setTenantId(3).setLastShard(1).setGroupId("g2");
-    BackupReader reader =
-        new BackupReader(
-            store,
-            null,
-            work.build(),
-            BackgroundThrottle.unlimited(),
-            () -> false,
-            new LongAdder(),
-            0);
-    // Leaves the reader with the routes of its last group, g2.
-    reader.requireFewChanges(catalog.build());
-    assertThat(reader.place(StoreKeys.of(3, 0, prefix), prefix)).isPresent();
-    byte[] shorter = {'a'};
-    assertThat(reader.place(StoreKeys.of(3, 0, shorter), shorter)).isEmpty();
   }
 
   @Test
