@@ -210,7 +210,7 @@ public final class StorageNode {
         new BackupService(controller.backups.store(), feed),
         new BackupTransferService(controller.transfers),
         controller.backups.previews(),
-        controller.backups.surveyor(),
+        controller.backups.statusRequests(),
         new PlanService(),
         controller.autopilot,
         local.raft.transport()::bind);

@@ -21,6 +21,7 @@ import io.quorate.storage.control.job.backup.BackupCopier;
 import io.quorate.storage.control.job.backup.BackupFindings;
 import io.quorate.storage.control.job.backup.BackupHolds;
 import io.quorate.storage.control.job.backup.BackupPreparation;
+import io.quorate.storage.control.job.backup.BackupStatusRequests;
 import io.quorate.storage.control.job.backup.BackupSteps;
 import io.quorate.storage.control.job.backup.BackupStoreMonitor;
 import io.quorate.storage.control.job.backup.BackupSurveyor;
@@ -55,6 +56,7 @@ public final class NodeBackups {
   private final BackupSteps steps;
   private final BackupTestSteps tests;
   private final BackupSurveyor surveyor;
+  private final BackupStatusRequests statusRequests;
   private final RevertSteps reverts;
   private final RestorePreviews previews;
   private final JobHistory history;
@@ -118,11 +120,13 @@ public final class NodeBackups {
         new BackupSurveyor(
             store,
             new StoreSurvey(store, restores, stopping),
+            monitor,
             archiver,
             feed,
             groups,
             states,
             clock::nowMs);
+    this.statusRequests = new BackupStatusRequests(surveyor, feed, groups);
     this.tests = new BackupTestSteps(store, surveyor, restores, stopping);
     RevertHolds revertHolds = new RevertHolds(() -> config.get().raft().historyMs());
     this.history = new JobHistory(new BackupHolds(), revertHolds);
@@ -148,6 +152,10 @@ public final class NodeBackups {
     if (FormatLevel.OPERATIONS.isActiveIn(view)) {
       store.keepLedger(clock::nowMs);
     }
+  }
+
+  public BackupStatusRequests statusRequests() {
+    return statusRequests;
   }
 
   public BackupSurveyor surveyor() {
@@ -250,6 +258,7 @@ public final class NodeBackups {
     steps.stop();
     tests.stop();
     surveyor.stop();
+    statusRequests.stop();
     reverts.stop();
     previews.stop();
     archiver.stop();

@@ -15,6 +15,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.background.backup.store.BackupId;
+import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupTenants;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -59,6 +60,11 @@ record BackupCleanup(
       Set<String> present = new HashSet<>(store.backupIds());
       present.forEach(this::deleteIfAbandoned);
       recorded.stream().filter(backupId -> !present.contains(backupId)).forEach(gone::add);
+      // A damaged backup must not take the place of an intact one. It stays until it is deleted by
+      // hand.
+      store.ledger().marks("").values().stream()
+          .filter(mark -> mark.state() == BackupLedger.State.DAMAGED)
+          .forEach(mark -> present.remove(mark.subject()));
       List<String> expired = expired(job, present);
       if (!expired.isEmpty()) {
         // A rotation may leave only the new backup, so that one must pass the full test.

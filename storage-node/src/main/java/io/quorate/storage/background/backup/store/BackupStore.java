@@ -166,6 +166,11 @@ public final class BackupStore implements StoredBackups {
     acceptedKeyIds = List.copyOf(keyIds);
   }
 
+  boolean isAccepted(String keyId) {
+    List<String> accepted = acceptedKeyIds;
+    return accepted == null || accepted.contains(keyId);
+  }
+
   /** The ids of this node's keys, the encrypting one first; {@link #NO_KEY} if it has none. */
   public List<String> keyIds() {
     List<String> keyIds = backend.encryption().keys().keyIds();
@@ -224,9 +229,8 @@ public final class BackupStore implements StoredBackups {
 
   /** Creates a file in any directory of the store. */
   public BackupFile createFile(String directory, String name) throws IOException {
-    List<String> accepted = acceptedKeyIds;
     String keyId = keyIds().get(0);
-    if (accepted != null && !accepted.contains(keyId)) {
+    if (!isAccepted(keyId)) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
           "the node writes nothing to the backup store, because %s: give all nodes the same backup.key_file, and run quorate cluster reload"
               .formatted(
@@ -420,13 +424,24 @@ public final class BackupStore implements StoredBackups {
   /** Deletes a backup, or what is left of one that was never completed. */
   public void delete(String backupId) {
     backend.listed().invalidate(requireId(backupId));
+    BackupLedger ledger = ledger();
+    Optional<String> damage =
+        ledger
+            .of(backupId)
+            .filter(mark -> mark.state() == BackupLedger.State.DAMAGED)
+            .map(ledger::detail);
     // A backup that has a mark and no manifest counts as lost.
-    ledger().clear(backupId);
-    run(
-        () -> {
-          files().delete(backupId, BackupDirectory.MANIFEST);
-          files().deleteDirectory(backupId);
-        });
+    ledger.clear(backupId);
+    try {
+      run(
+          () -> {
+            files().delete(backupId, BackupDirectory.MANIFEST);
+            files().deleteDirectory(backupId);
+          });
+    } catch (QuorateException e) {
+      damage.ifPresent(detail -> ledger.noteBackup(backupId, BackupLedger.State.DAMAGED, detail));
+      throw e;
+    }
     // A test may have marked it meanwhile.
     ledger().clear(backupId);
   }

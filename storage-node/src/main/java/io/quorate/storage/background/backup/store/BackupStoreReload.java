@@ -75,8 +75,9 @@ public final class BackupStoreReload {
       List<String> backupIds = isOwn && !keyIds.isEmpty() ? other.backupIds() : List.of();
       if (backupIds.isEmpty()) {
         return Optional.empty();
-      } else if (keyIds.contains(store.keyIds().get(0))) {
-        // The archive needs the encrypting key, even if no backup does.
+      } else if (keyIds.contains(store.keyIds().get(0))
+          && store.isAccepted(store.keyIds().get(0))) {
+        // The archive needs the key that this node writes under, even if no backup does.
         return Optional.of(store.keyIds().get(0));
       }
       return backupIds.stream()

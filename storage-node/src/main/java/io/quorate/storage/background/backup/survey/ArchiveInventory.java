@@ -26,6 +26,10 @@ import java.util.TreeSet;
  */
 final class ArchiveInventory {
   private static final int MAX_CACHED_KEYS = 10_000;
+  private static final String REVISION = "\\d{1,18}";
+
+  /** Later than any segment; the names of segments have 13 digits for a time. */
+  private static final long NEVER_MS = 9_000_000_000_000L;
 
   /** By the ledger's subject of a segment. */
   private final Cache<String, Optional<String>> keyIds =
@@ -57,13 +61,14 @@ final class ArchiveInventory {
     groupIds.addAll(cluster.archivedRevisions().keySet());
     for (String groupId : groupIds) {
       ChangeArchive archive = new ChangeArchive(listed, cluster.clusterId(), groupId);
-      List<Segment> all =
-          listed.files().list(archive.directory()).stream()
-              .flatMap(name -> Segment.parse(name).stream())
-              .toList();
+      List<String> names = listed.files().list(archive.directory(), "", ChangeArchive.MAX_LISTED);
+      List<Segment> all = names.stream().flatMap(name -> Segment.parse(name).stream()).toList();
       Map<String, Mark> marks = listed.ledger().marks(archive.subject(""));
       long saved = savedRevision(groupId, backups, fromMs + ChangeArchive.CLOCK_SLACK_MS);
-      long archived = cluster.archivedRevisions().getOrDefault(groupId, 0L);
+      long archived =
+          names.size() < ChangeArchive.MAX_LISTED
+              ? cluster.archivedRevisions().getOrDefault(groupId, 0L)
+              : 0;
       for (long revision : ArchiveLosses.missing(all, saved, archived)) {
         String subject = archive.subject(Long.toString(revision));
         if (!marks.containsKey(subject)) {
@@ -85,6 +90,33 @@ final class ArchiveInventory {
     return found;
   }
 
+  /**
+   * Deletes the marks of files that are older than all backups, and so are not needed any more.
+   *
+   * @param backups all that have a manifest
+   */
+  static void clearUnneeded(BackupStore store, String clusterId, List<BackupInfo> backups) {
+    String directories = ChangeArchive.directories(clusterId);
+    long fromMs = neededFromMs(backups);
+    for (Mark mark : store.ledger().marks(directories).values()) {
+      String[] groupAndName = mark.subject().substring(directories.length()).split("\\.", 2);
+      String name = groupAndName[groupAndName.length - 1];
+      boolean isUnneeded =
+          name.matches(REVISION)
+              ? Long.parseLong(name) <= savedRevision(groupAndName[0], backups, 0)
+              : Segment.parse(name).filter(segment -> segment.endMs() < fromMs).isPresent();
+      if (isUnneeded) {
+        store.cleanUp(() -> store.ledger().clear(mark.subject()));
+      }
+    }
+  }
+
+  /** The time from which a restore from any of the backups lists segments. */
+  static long neededFromMs(List<BackupInfo> backups) {
+    return backups.stream().mapToLong(BackupTimes::stateMs).min().orElse(NEVER_MS)
+        - ChangeArchive.CLOCK_SLACK_MS;
+  }
+
   /** The group's lowest revision in the backups since a time. */
   private static long savedRevision(String groupId, List<BackupInfo> backups, long fromMs) {
     return backups.stream()
@@ -104,7 +136,7 @@ final class ArchiveInventory {
     }
     String name = mark.subject().substring(archive.subject("").length());
     return mark.state() == State.MISSING
-        && name.matches("\\d{1,18}")
+        && name.matches(REVISION)
         && all.stream().anyMatch(segment -> segment.spans(Long.parseLong(name)));
   }
 

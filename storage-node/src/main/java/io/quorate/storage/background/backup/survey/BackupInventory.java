@@ -4,7 +4,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.backup.BackupTimes;
+import io.quorate.proto.backup.UploadIds;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.Timestamps;
@@ -63,17 +65,25 @@ public final class BackupInventory {
     inspections.asMap().keySet().removeIf(key -> key.backupId().equals(backupId));
   }
 
-  /** The completed backups, newest first. Those without a readable manifest come last. */
+  /**
+   * The completed backups, newest first. Uploads, and those without a readable manifest, come last.
+   */
   public List<KnownBackup> list(BackupStore store, String clusterId) {
     Map<String, Mark> marks = store.ledger().marks("");
     Set<String> ids = new HashSet<>(store.backupIds());
     ids.addAll(marks.keySet());
     List<KnownBackup> backups = new ArrayList<>();
-    for (String backupId : BackupId.newestOf(ids, clusterId, MAX_BACKUPS)) {
+    List<String> candidates = new ArrayList<>(BackupId.newestOf(ids, clusterId, MAX_BACKUPS));
+    ids.stream()
+        .filter(id -> UploadIds.dayMs(id).isPresent())
+        .sorted(Comparator.reverseOrder())
+        .limit(MAX_BACKUPS)
+        .forEach(candidates::add);
+    Set<String> own = Set.of(clusterId, BackupOwners.uploadsOf(clusterId));
+    for (String backupId : candidates) {
       Key key = new Key(store.generation(), backupId, marks.get(backupId));
       Optional.ofNullable(inspections.get(key, absent -> inspect(store, backupId, key.mark())))
-          .filter(
-              found -> found.manifest() == null || found.manifest().clusterId().equals(clusterId))
+          .filter(found -> found.manifest() == null || own.contains(found.manifest().clusterId()))
           .ifPresent(found -> backups.add(known(store, key, found)));
     }
     backups.sort(
@@ -148,8 +158,9 @@ public final class BackupInventory {
     }
     String testedAt =
         mark == null || mark.state() == State.COMPLETE ? null : Timestamps.of(mark.atMs());
+    boolean isUpload = UploadIds.dayMs(key.backupId()).isPresent();
     return new KnownBackup(
-        found.manifest(),
+        isUpload ? null : found.manifest(),
         new BackupCondition(key.backupId(), state, testedAt, problem, found.keyIds()));
   }
 }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A backup in an inventory.
  *
- * @param manifest null if it can't be read
+ * @param manifest null if it can't be read, and for an upload, from which no restore to a time
+ *     starts
  */
 public record KnownBackup(@Nullable BackupInfo manifest, BackupCondition condition) {
   /** The manifest of a backup that can be restored. */

@@ -11,6 +11,8 @@ import java.nio.channels.SeekableByteChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -21,7 +23,12 @@ import java.util.TreeSet;
 final class ListedOnce implements BackupFiles {
   private final BackupFiles files;
   private final String firstSegment;
-  private final Map<String, TreeSet<String>> listings = new HashMap<>();
+
+  /** Empty for a directory that is too large to be kept, and is listed each time. */
+  private final Map<String, Optional<TreeSet<String>>> listings = new HashMap<>();
+
+  /** How many more names can be kept. */
+  private int room = ChangeArchive.MAX_LISTED;
 
   ListedOnce(BackupFiles files, long fromMs) {
     this.files = files;
@@ -35,13 +42,17 @@ final class ListedOnce implements BackupFiles {
 
   @Override
   public List<String> list(String directory, String after, int limit) throws IOException {
-    TreeSet<String> names = listings.get(directory);
-    if (names == null) {
-      String start = directory.equals(BackupLedger.DIRECTORY) ? "" : firstSegment;
-      names = new TreeSet<>(files.list(directory, start, ChangeArchive.MAX_LISTED));
-      listings.put(directory, names);
+    String start = directory.equals(BackupLedger.DIRECTORY) ? "" : firstSegment;
+    if (!listings.containsKey(directory)) {
+      List<String> names = files.list(directory, start, room + 1);
+      boolean fits = names.size() <= room;
+      listings.put(directory, fits ? Optional.of(new TreeSet<>(names)) : Optional.empty());
+      room -= fits ? names.size() : 0;
     }
-    return names.tailSet(after, false).stream().limit(limit).toList();
+    Optional<TreeSet<String>> kept = Objects.requireNonNull(listings.get(directory));
+    return kept.isPresent()
+        ? kept.get().tailSet(after, false).stream().limit(limit).toList()
+        : files.list(directory, after.compareTo(start) > 0 ? after : start, limit);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.storage.background.backup.survey;
 
 import io.quorate.client.admin.ArchiveLoss;
+import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupStatus;
 import io.quorate.client.admin.RestorableTimes;
@@ -19,7 +20,10 @@ import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -66,6 +70,46 @@ public final class StoreSurvey {
     return backups.list(store.pinned(), clusterId);
   }
 
+  private static List<BackupInfo> manifests(List<KnownBackup> known) {
+    return known.stream().map(KnownBackup::manifest).filter(Objects::nonNull).toList();
+  }
+
+  /** The time from which the archive is needed by some backups. */
+  public static long archiveNeededFromMs(List<KnownBackup> known) {
+    return ArchiveInventory.neededFromMs(manifests(known));
+  }
+
+  /**
+   * Only the condition of backups. It includes those of other clusters that are marked as damaged.
+   */
+  public BackupStatus ofBackups(SurveyedCluster cluster) {
+    Map<String, BackupCondition> conditions = new LinkedHashMap<>();
+    backups(cluster.clusterId())
+        .forEach(known -> conditions.put(known.condition().backupId(), known.condition()));
+    BackupLedger ledger = store.ledger();
+    for (BackupLedger.Mark mark : ledger.marks("").values()) {
+      // The subjects in archives have dots.
+      if (mark.state() == BackupLedger.State.DAMAGED && !mark.subject().contains(".")) {
+        conditions.computeIfAbsent(
+            mark.subject(),
+            backupId ->
+                new BackupCondition(
+                    backupId,
+                    BackupCondition.DAMAGED,
+                    Timestamps.of(mark.atMs()),
+                    ledger.detail(mark),
+                    List.of()));
+      }
+    }
+    return new BackupStatus(
+        Timestamps.of(cluster.nowMs()),
+        cluster.isArchiving(),
+        List.of(),
+        List.copyOf(conditions.values()),
+        List.of(),
+        true);
+  }
+
   /**
    * The times of all tenants since their newest usable backups.
    *
@@ -73,7 +117,8 @@ public final class StoreSurvey {
    */
   public BackupStatus ofAll(SurveyedCluster cluster, boolean isThorough) {
     List<KnownBackup> known = backups(cluster.clusterId());
-    List<TenantBackups> tenants = TenantBackups.of(cluster.tenants(), known);
+    ArchiveInventory.clearUnneeded(store, cluster.clusterId(), manifests(known));
+    List<TenantBackups> tenants = TenantBackups.of(cluster.tenants(), known, cluster.nowMs());
     long sinceNewestMs =
         fromMs(tenants.stream().flatMap(one -> one.usable().stream().limit(1)), cluster);
     long fromMs = isThorough ? fromMs(known.stream(), cluster) : sinceNewestMs;
@@ -93,7 +138,7 @@ public final class StoreSurvey {
     List<KnownBackup> known = new ArrayList<>(backups(cluster.clusterId()));
     known.removeIf(
         backup -> isForOwners && backup.manifest() != null && backup.manifest().shards() == 0);
-    TenantBackups tenant = TenantBackups.of(List.of(record), known).get(0);
+    TenantBackups tenant = TenantBackups.of(List.of(record), known, cluster.nowMs()).get(0);
     AtomicBoolean wasLate = new AtomicBoolean();
     BooleanSupplier noted =
         () -> {
@@ -114,6 +159,7 @@ public final class StoreSurvey {
     return backups
             .flatMap(backup -> backup.usable().stream())
             .mapToLong(BackupTimes::stateMs)
+            .map(ms -> Math.min(ms, cluster.nowMs()))
             .filter(ms -> ms > cluster.nowMs() - ChangeArchive.KEPT_MS)
             .min()
             .orElse(cluster.nowMs() + ChangeArchive.KEPT_MS)
@@ -137,7 +183,11 @@ public final class StoreSurvey {
   private List<RestorableTimes> surveyOnce(
       SurveyedCluster cluster, List<KnownBackup> known, long fromMs, Question question) {
     BackupStore listed = store.through(files -> new ListedOnce(files, fromMs));
-    List<BackupInfo> usable = known.stream().flatMap(backup -> backup.usable().stream()).toList();
+    List<BackupInfo> usable =
+        known.stream()
+            .flatMap(backup -> backup.usable().stream())
+            .filter(backup -> !TenantBackups.isFuture(backup, cluster.nowMs()))
+            .toList();
     return listed.access(
         () -> {
           Set<String> keyIds = archives.examine(store, listed, cluster, usable, fromMs);

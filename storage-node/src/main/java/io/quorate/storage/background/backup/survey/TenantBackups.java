@@ -4,12 +4,15 @@ import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.backup.BackupTimes;
+import io.quorate.storage.background.backup.archive.ChangeArchive;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TenantBackups(TenantRecord tenant, List<KnownBackup> all, List<KnownBackup> usable) {
   /** The backups of groups are left out: they have only parts of tenants. */
-  static List<TenantBackups> of(List<TenantRecord> tenants, List<KnownBackup> backups) {
+  static List<TenantBackups> of(List<TenantRecord> tenants, List<KnownBackup> backups, long nowMs) {
     Map<Integer, TenantBackups> byId = new LinkedHashMap<>();
     tenants.forEach(
         tenant ->
@@ -39,7 +42,19 @@ record TenantBackups(TenantRecord tenant, List<KnownBackup> all, List<KnownBacku
         add(byId.get(saved.tenantId()), backup, saved.lostShards() == null);
       }
     }
+    // A restore does not choose a backup that is dated in the future, so that one counts only as a
+    // last resort.
+    for (TenantBackups tenant : byId.values()) {
+      Predicate<KnownBackup> isFuture = backup -> isFuture(backup.usable().orElseThrow(), nowMs);
+      if (!tenant.usable().stream().allMatch(isFuture)) {
+        tenant.usable().removeIf(isFuture);
+      }
+    }
     return List.copyOf(byId.values());
+  }
+
+  static boolean isFuture(BackupInfo backup, long nowMs) {
+    return BackupTimes.stateMs(backup) > nowMs + ChangeArchive.CLOCK_SLACK_MS;
   }
 
   private static void add(@Nullable TenantBackups tenant, KnownBackup backup, boolean isWhole) {

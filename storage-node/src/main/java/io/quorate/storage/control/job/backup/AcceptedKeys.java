@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.control.job.JobContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,8 @@ import java.util.stream.Collectors;
 /**
  * Decides under which keys nodes may write to the backup store. A key is accepted when all running
  * nodes have it, and stays so until most nodes have replaced it by another accepted key. A node
- * that joins with another key therefore writes nothing, and does not stop the others. Pure.
+ * that joins with another key therefore writes nothing, and does not stop the others. If the nodes
+ * have never agreed, the majority's keys are accepted. Pure.
  */
 public final class AcceptedKeys {
   private AcceptedKeys() {}
@@ -51,16 +53,18 @@ public final class AcceptedKeys {
         ofNodes.stream()
             .flatMap(List::stream)
             .collect(Collectors.groupingBy(keyId -> keyId, TreeMap::new, Collectors.counting()));
-    boolean hasCommonKey = holders.containsValue((long) ofNodes.size());
-    holders
-        .entrySet()
-        .removeIf(
-            key -> {
-              boolean stays =
-                  before.contains(key.getKey())
-                      && (!hasCommonKey || 2 * key.getValue() > ofNodes.size());
-              return key.getValue() < ofNodes.size() && !stays;
-            });
-    return List.copyOf(holders.keySet());
+    int nodes = ofNodes.size();
+    List<String> accepted = new ArrayList<>();
+    boolean hasCommonKey = holders.containsValue((long) nodes);
+    boolean hasEarlierKey = before.stream().anyMatch(holders::containsKey);
+    holders.forEach(
+        (keyId, count) -> {
+          boolean hasMajority = 2 * count > nodes;
+          boolean stays = before.contains(keyId) && (hasMajority || !hasCommonKey);
+          if (count == nodes || stays || (hasMajority && !hasCommonKey && !hasEarlierKey)) {
+            accepted.add(keyId);
+          }
+        });
+    return accepted;
   }
 }

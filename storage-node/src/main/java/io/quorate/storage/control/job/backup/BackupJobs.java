@@ -268,6 +268,7 @@ public final class BackupJobs implements JobKind {
   @Override
   public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
     warnOfReplacedKeys(job);
+    ManualBackups.cancelled(job.getBackup(), job.getStartedAtMs(), catalog);
     BackupWork.Builder work = job.getBackupBuilder().clearGroups();
     if (job.hasOverwrite()) {
       job.getOverwriteBuilder().clearGroups();

@@ -1,43 +1,28 @@
 package io.quorate.storage.control.job.backup;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupStatus;
 import io.quorate.client.admin.RestorableTimes;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.SurveyBackupsReply;
-import io.quorate.internal.v1.SurveyBackupsRequest;
-import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.time.Timestamps;
 import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.background.backup.store.BackupStore;
-import io.quorate.storage.background.backup.survey.KnownBackup;
 import io.quorate.storage.background.backup.survey.StoreSurvey;
 import io.quorate.storage.background.backup.survey.SurveyedCluster;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.NodeStates;
-import io.quorate.storage.cluster.rpc.InboundCall;
-import io.quorate.storage.cluster.rpc.Leaders;
-import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.platform.clock.MonotonicClock;
-import io.vertx.grpc.server.GrpcServer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -51,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * that they take a small share of the time. {@link #tick} is for one thread and does not block; the
  * other methods are thread-safe.
  */
-public final class BackupSurveyor implements Service {
+public final class BackupSurveyor {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSurveyor.class);
   private static final long EVERY_MS = TimeUnit.MINUTES.toMillis(1);
 
@@ -67,20 +52,16 @@ public final class BackupSurveyor implements Service {
    */
   private static final long QUICK_MS = 2_000;
 
-  /** Clients wait ten seconds by default. */
-  private static final long BUDGET_MS = 4_000;
-
-  private static final int MAX_QUEUED = 32;
-
   private final BackupStore store;
   private final StoreSurvey survey;
+  private final BackupStoreMonitor monitor;
   private final Archiver archiver;
   private final CatalogFeed feed;
   private final Groups groups;
   private final NodeStates states;
   private final LongSupplier nowMs;
-  private final ThreadPoolExecutor periodic = thread("backup-survey");
-  private final ThreadPoolExecutor requests = thread("backup-status");
+  private final ExecutorService periodic =
+      Executors.newSingleThreadExecutor(new DefaultThreadFactory("backup-survey", true));
   private final AtomicBoolean isRunning = new AtomicBoolean();
   private volatile @Nullable Result last;
   private volatile boolean isOutdated;
@@ -102,6 +83,7 @@ public final class BackupSurveyor implements Service {
   public BackupSurveyor(
       BackupStore store,
       StoreSurvey survey,
+      BackupStoreMonitor monitor,
       Archiver archiver,
       CatalogFeed feed,
       Groups groups,
@@ -109,6 +91,7 @@ public final class BackupSurveyor implements Service {
       LongSupplier nowMs) {
     this.store = store;
     this.survey = survey;
+    this.monitor = monitor;
     this.archiver = archiver;
     this.feed = feed;
     this.groups = groups;
@@ -116,64 +99,12 @@ public final class BackupSurveyor implements Service {
     this.nowMs = nowMs;
   }
 
-  private static ThreadPoolExecutor thread(String name) {
-    ThreadPoolExecutor thread =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            2,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
-            new DefaultThreadFactory(name, true),
-            (task, pool) -> {
-              throw ErrorCode.OVERLOADED.error(
-                  "too many requests are examining the backup store; retry later");
-            });
-    thread.allowCoreThreadTimeOut(true);
-    return thread;
-  }
-
   StoreSurvey survey() {
     return survey;
   }
 
-  @Override
-  public void bind(GrpcServer server) {
-    InboundCall.serveAsync(
-        server, Methods.NODE_SURVEY_BACKUPS, ErrorCode.DEADLINE_EXCEEDED, this::serve);
-  }
-
-  private CompletionStage<SurveyBackupsReply> serve(SurveyBackupsRequest request) {
-    CatalogView view = feed.require();
-    var unused = new Leaders(view, groups).led(CatalogKeys.GROUP);
-    FormatLevel.OPERATIONS.require(view, "the status of backups");
-    long deadlineMs = MonotonicClock.nowMs() + BUDGET_MS;
-    return CompletableFuture.supplyAsync(() -> status(request, view, deadlineMs), requests)
-        .thenApply(
-            status -> SurveyBackupsReply.newBuilder().setStatus(ApiJson.encode(status)).build());
-  }
-
-  private BackupStatus status(SurveyBackupsRequest request, CatalogView view, long deadlineMs) {
-    SurveyedCluster cluster = cluster(view);
-    if (request.getBackupsOnly()) {
-      List<BackupCondition> backups =
-          survey.backups(cluster.clusterId()).stream().map(KnownBackup::condition).toList();
-      return new BackupStatus(
-          Timestamps.of(cluster.nowMs()),
-          cluster.isArchiving(),
-          List.of(),
-          backups,
-          List.of(),
-          true);
-    } else if (request.getTenantId() != 0) {
-      TenantRecord tenant =
-          view.getTenantsList().stream()
-              .filter(one -> one.getTenantId() == request.getTenantId())
-              .findFirst()
-              .orElseThrow(() -> ErrorCode.NOT_FOUND.error("the tenant no longer exists"));
-      return survey.ofTenant(
-          cluster, tenant, request.getOwnBackups(), () -> MonotonicClock.nowMs() > deadlineMs);
-    }
+  /** A new survey of all tenants, or the last one if they take long. Blocks. */
+  BackupStatus current() {
     Result known = last;
     return known != null && known.status() != null && known.tookMs() > QUICK_MS
         ? known.status()
@@ -216,7 +147,11 @@ public final class BackupSurveyor implements Service {
       return true;
     }
     long intervalMs =
-        isOutdated ? 0 : known.findings().isEmpty() ? EVERY_MS : WITH_FINDINGS_EVERY_MS;
+        isOutdated
+            ? 0
+            : known.status() != null && known.findings().isEmpty()
+                ? EVERY_MS
+                : WITH_FINDINGS_EVERY_MS;
     return monotonicMs - known.endedMs() >= Math.max(intervalMs, PAUSE_FACTOR * known.tookMs());
   }
 
@@ -255,7 +190,13 @@ public final class BackupSurveyor implements Service {
       findings = RestorabilityFindings.of(status, lagging(status));
       return status;
     } catch (RuntimeException e) {
-      findings = RestorabilityFindings.ofFailure(e);
+      Result before = last;
+      // One failure can be a race with a deletion. A store that fails as a whole has its own
+      // finding.
+      boolean isLasting = before != null && before.status() == null && monitor.failure().isEmpty();
+      findings =
+          RestorabilityFindings.afterFailure(
+              before == null ? List.of() : before.findings(), isLasting ? e : null);
       throw e;
     } finally {
       long endedMs = MonotonicClock.nowMs();
@@ -274,7 +215,7 @@ public final class BackupSurveyor implements Service {
         : RestorabilityFindings.lagging(status, allowedMs + archiver.intervalMs());
   }
 
-  private SurveyedCluster cluster(CatalogView view) {
+  SurveyedCluster cluster(CatalogView view) {
     Map<String, Long> archived = new HashMap<>();
     view.getGroupsList()
         .forEach(
@@ -310,6 +251,5 @@ public final class BackupSurveyor implements Service {
 
   public void stop() {
     periodic.shutdown();
-    requests.shutdown();
   }
 }

@@ -11,10 +11,12 @@ import io.quorate.storage.background.backup.check.ArchiveCheck;
 import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.survey.KnownBackup;
+import io.quorate.storage.background.backup.survey.StoreSurvey;
 import io.quorate.storage.control.job.step.StepRunner;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -97,11 +99,13 @@ public final class BackupTestSteps extends StepRunner<BackupStep, BackupTestStep
     private void testAll(BackupCheck check) {
       String clusterId = view.getCluster().getClusterId();
       Set<String> problems = new LinkedHashSet<>();
-      for (KnownBackup backup : surveyor.survey().backups(clusterId)) {
+      List<KnownBackup> backups = surveyor.survey().backups(clusterId);
+      for (KnownBackup backup : backups) {
         failureOf(backup.condition().backupId(), check).ifPresent(problems::add);
       }
       var unused =
-          new ArchiveCheck(check.store(), clusterId, check.throttle(), check.cancelled()).run(0);
+          new ArchiveCheck(check.store(), clusterId, check.throttle(), check.cancelled())
+              .run(StoreSurvey.archiveNeededFromMs(backups));
       BackupStatus status = surveyor.surveyThoroughly();
       status.archiveLosses().forEach(loss -> problems.add(loss.problem()));
       if (!problems.isEmpty()) {

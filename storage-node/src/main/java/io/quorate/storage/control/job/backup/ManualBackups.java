@@ -12,6 +12,7 @@ import io.quorate.internal.v1.ManualBackup;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.access.ExternalAccess;
+import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
@@ -69,6 +70,16 @@ final class ManualBackups {
         : catalog
             .get(CatalogKeys.user(tenantId, user), UserRecord.parser())
             .map(UserRecord::getCreatedAtMs);
+  }
+
+  /**
+   * Records a backup that may have its manifest although its job has ended early, so that its
+   * creator can delete it. It is untested, and so takes no place in a rotation.
+   */
+  static void cancelled(BackupWork work, long startedAtMs, CatalogTransaction catalog) {
+    if (work.hasCreator() && BackupWorks.groups(work).equals(List.of(CatalogKeys.GROUP))) {
+      completed(work.toBuilder().clearKeepOwn(), startedAtMs, List.of(), catalog);
+    }
   }
 
   /**

@@ -6,7 +6,6 @@ import io.quorate.client.admin.BackupStatus;
 import io.quorate.client.admin.RestorableTimes;
 import io.quorate.internal.v1.Finding;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.platform.finding.Findings;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,12 +13,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
 
 /** Health findings about what can be restored, from a survey of the store. Pure. */
 public final class RestorabilityFindings {
   /** A lost file stays lost, so its finding ends. The gap remains in the status of backups. */
   private static final Duration LOSS_IS_NEW = Duration.ofDays(1);
+
+  private static final String UNKNOWN = "backup_status_unknown";
 
   private RestorabilityFindings() {}
 
@@ -73,19 +74,24 @@ public final class RestorabilityFindings {
     return findings;
   }
 
-  /** Each node reports a failure of the store by itself. */
-  static List<Finding> ofFailure(RuntimeException failure) {
-    if (failure instanceof CancellationException
-        || (failure instanceof QuorateException known
-            && (BackupStore.isOfStore(known) || known.code().retryable()))) {
-      return List.of();
+  /**
+   * The findings after a failed survey, which does not show that any earlier one has ended.
+   *
+   * @param failure null if it is not worth a finding
+   */
+  static List<Finding> afterFailure(List<Finding> before, @Nullable RuntimeException failure) {
+    List<Finding> findings = new ArrayList<>(before);
+    findings.removeIf(finding -> finding.getCode().equals(UNKNOWN));
+    if (failure != null) {
+      String reason =
+          failure instanceof QuorateException known ? known.detail() : failure.toString();
+      findings.add(
+          Findings.warning(
+              UNKNOWN,
+              "The cluster can't tell what it can restore: " + reason + ".",
+              "Check that the nodes can read all files of the backup store and write to it, and run: quorate backup try --all"));
     }
-    String reason = failure instanceof QuorateException known ? known.detail() : failure.toString();
-    return List.of(
-        Findings.warning(
-            "backup_status_unknown",
-            "The cluster can't tell what it can restore: " + reason + ".",
-            "Check that the nodes can write to the backup store, and run: quorate backup try --all"));
+    return findings;
   }
 
   /** The tenants that have a backup, but whose archived times end longer ago than they should. */

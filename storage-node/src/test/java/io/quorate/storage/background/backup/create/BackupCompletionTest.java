@@ -19,6 +19,7 @@ import io.quorate.storage.background.backup.GroupHarness;
 import io.quorate.storage.background.backup.files.CountingFiles;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupId;
+import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupStoreTest;
 import io.quorate.storage.data.command.Command;
@@ -186,6 +187,22 @@ class BackupCompletionTest {
 
     assertThatThrownBy(() -> complete(job, false)).hasMessageContaining("can't be used");
     assertThat(listed()).containsExactly(good);
+  }
+
+  @Test
+  void aDamagedBackupTakesNoPlaceInARotation() throws IOException {
+    store.keepLedger(() -> DAY_MS);
+    List<String> made = new ArrayList<>();
+    for (int jobId = 1; jobId <= 3; jobId++) {
+      JobRecord.Builder job = rotating(jobId);
+      job.getBackupBuilder().setKeepOwn(2);
+      made.add(0, madeByHand(job));
+      if (jobId == 2) {
+        store.ledger().noteBackup(made.get(0), BackupLedger.State.DAMAGED, "");
+      }
+    }
+
+    assertThat(listed()).isEqualTo(made);
   }
 
   @Test

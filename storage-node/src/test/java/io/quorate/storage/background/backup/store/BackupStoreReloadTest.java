@@ -53,6 +53,17 @@ class BackupStoreReloadTest {
   }
 
   @Test
+  void aKeyThatTheClusterHasRejectedCanBeReplaced() {
+    BackupStore joined = new BackupStore(config(first, NEW));
+    joined.expect(store.identify());
+    joined.acceptKeys(store.keyIds());
+
+    assertThatCode(
+            () -> new BackupStoreReload(joined, config(first, NEW)).check(config(first, OLD)))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
   void aPinnedViewStaysWithItsStore() {
     BackupStore pinned = store.pinned();
 

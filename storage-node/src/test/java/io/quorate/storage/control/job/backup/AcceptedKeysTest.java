@@ -16,8 +16,9 @@ class AcceptedKeysTest {
   }
 
   @Test
-  void nodesThatHaveNeverAgreedWriteNothing() {
-    assertThat(AcceptedKeys.accepted(List.of(), List.of(OLD, OLD, NEW))).isEmpty();
+  void amongNodesThatHaveNeverAgreedOnlyAMajorityWrites() {
+    assertThat(AcceptedKeys.accepted(List.of(), List.of(OLD, OLD, NEW))).isEqualTo(OLD);
+    assertThat(AcceptedKeys.accepted(List.of(), List.of(OLD, NEW))).isEmpty();
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ManualBackup;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreCatalogRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
@@ -67,6 +68,26 @@ class BackupsTest {
         change(
             CatalogChange.newBuilder()
                 .setCreateTenant(CreateTenantRequest.newBuilder().setName("acme")));
+  }
+
+  @Test
+  void aBackupThatIsCancelledDuringItsTestKeepsItsCreator() throws InvalidProtocolBufferException {
+    JobRecord job = backUp();
+    var unused = done(job, "g1");
+    JobRecord.Builder testing = done(job, "g2").toBuilder();
+    testing.getBackupBuilder().setKeepOwn(2).getCreatorBuilder().setUsername("cron");
+    catalog.put(CatalogKeys.runningJob(job.getJobId()), testing.build());
+
+    unused =
+        change(
+            CatalogChange.newBuilder()
+                .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())));
+
+    String name =
+        CatalogKeys.manualBackups(tenant("acme").getTenantId()) + job.getBackup().getBackupId();
+    ManualBackup recorded = ManualBackup.parseFrom(catalog.get(name).orElseThrow().value());
+    assertThat(recorded.getCreator().getUsername()).isEqualTo("cron");
+    assertThat(recorded.getRotates()).isFalse();
   }
 
   @Test
