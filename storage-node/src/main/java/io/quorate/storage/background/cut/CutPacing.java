@@ -53,8 +53,11 @@ final class CutPacing {
   void ended(RoundReply result, boolean hasAdvanced, long nowMs) {
     holdAllowedAtMs = Math.max(holdAllowedAtMs, nowMs + LeaderRounds.holdWaitMs(result));
     Set<Integer> stuck = result.getStuckTenantsMap().keySet();
+    // No cut is valid for a stuck tenant, but its writes spoil the cut for its group's backup too.
     boolean hasMissed =
-        result.getChangedCount() > 0 || !stuck.containsAll(result.getBusyTenantsList());
+        result.getChangedCount() > 0
+            || result.getBusyGroupsCount() > 0
+            || !stuck.containsAll(result.getBusyTenantsList());
     if (!hasMissed && !needsHold && !needsPause) {
       return;
     }
@@ -64,8 +67,8 @@ final class CutPacing {
       writing.addAll(activity.getChangedTenantsList());
       committing.addAll(activity.getCommittingTenantsList());
     }
-    writing.removeAll(committing);
     committing.removeAll(stuck);
+    writing.removeAll(committing);
     // Nodes of earlier versions don't report the activity of their groups.
     boolean isUnknown =
         hasAdvanced

@@ -54,8 +54,20 @@ class CutPacingTest {
   void aStuckTenantCostsNoPause() {
     pacing.ended(missed(TRANSACTIONS).build(), true, 0);
 
-    pacing.ended(missed(TRANSACTIONS).putStuckTenants(7, 300).build(), true, 0);
+    GroupActivity open = GroupActivity.newBuilder().addCommittingTenants(7).build();
+    pacing.ended(missed(open).clearBusyTenants().putStuckTenants(7, 300).build(), false, 0);
 
     assertThat(pacing.shouldPause(0) || pacing.shouldHold(0)).isFalse();
+  }
+
+  /** Otherwise the backup of its group could be restored to none of the cuts. */
+  @Test
+  void theWritesOfAStuckTenantAreHeld() {
+    pacing.ended(missed(TRANSACTIONS).addBusyGroups("g1").putStuckTenants(7, 300).build(), true, 0);
+    assertThat(pacing.shouldHold(0)).isTrue();
+
+    pacing.ended(missed(TRANSACTIONS).clearBusyTenants().putStuckTenants(7, 700).build(), true, 0);
+    assertThat(pacing.shouldHold(0)).as("after a held cut").isTrue();
+    assertThat(pacing.shouldPause(0)).isFalse();
   }
 }
