@@ -9,16 +9,21 @@ import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Requests consistent cuts. Any node can take one, so a request stays with the node that served the
  * last one, and moves on when that node is down. If it is slow, the next node gets a hedged
- * request, and the first cut wins. On its event loop only.
+ * request, and the first cut wins. A call that fails is retried even while the other is in flight.
+ * On its event loop only.
  */
 final class CutRequests {
   /** A node that needs longer may be paused, unless cuts take that long over this network. */
   private static final long MIN_HEDGE_MS = 2_500;
+
+  private static final int MAX_IN_FLIGHT = 2;
 
   private final NodeClient nodes;
   private final LoopTimer timer;
@@ -46,8 +51,12 @@ final class CutRequests {
     private final TakeCutRequest request;
     private final List<String> candidates;
     private final long deadlineNanos;
+
+    /** The nodes that have a call. */
+    private final Set<String> inFlight = new HashSet<>();
+
     private int sent;
-    private int inFlight;
+    private boolean isRetryScheduled;
 
     Take(TakeCutRequest request, List<String> candidates, long deadlineNanos) {
       this.request = request;
@@ -56,15 +65,18 @@ final class CutRequests {
     }
 
     void send() {
-      int tried = turn;
+      if (result.future().isComplete() || inFlight.size() >= MAX_IN_FLIGHT) {
+        return;
+      }
+      int tried = inFlight.contains(nodeAt(turn)) ? turn + 1 : turn;
       long startNanos = timer.nanoTime();
-      String nodeId = candidates.get(Math.floorMod(tried, candidates.size()));
+      String nodeId = nodeAt(tried);
       sent++;
-      inFlight++;
+      inFlight.add(nodeId);
       Future<Cut> call = nodes.call(nodeId, Methods.CUTS_TAKE, request, Math.max(1, leftMs()));
       call.onComplete(
           cut -> {
-            inFlight--;
+            inFlight.remove(nodeId);
             if (result.tryComplete(cut)) {
               turn = tried;
               recentMs = Math.max((timer.nanoTime() - startNanos) / 1_000_000, recentMs * 7 / 8);
@@ -76,7 +88,7 @@ final class CutRequests {
         timer.schedule(
             hedgeMs,
             () -> {
-              if (!call.isComplete() && inFlight == 1 && !result.future().isComplete()) {
+              if (!call.isComplete() && inFlight.size() == 1 && !result.future().isComplete()) {
                 turn = tried + 1;
                 send();
               }
@@ -85,24 +97,42 @@ final class CutRequests {
     }
 
     private void failed(Throwable failure, int tried) {
-      inFlight--;
-      if (inFlight > 0 || result.future().isComplete()) {
+      inFlight.remove(nodeAt(tried));
+      if (result.future().isComplete()) {
         return;
       } else if (!Problems.codeOf(failure).isTransient()) {
-        result.fail(failure);
+        failUnlessInFlight(failure);
         return;
       }
       turn = tried + 1;
       int pauseMs = timer.backoffMs(sent + 1);
-      if (leftMs() > pauseMs) {
-        timer.schedule(pauseMs, this::send);
+      if (isRetryScheduled) {
+        return;
+      } else if (leftMs() > pauseMs) {
+        isRetryScheduled = true;
+        timer.schedule(pauseMs, this::retry);
       } else {
-        result.fail(
+        failUnlessInFlight(
             ErrorCode.UNAVAILABLE.error(
                 "can't take a consistent cut in time: a group has no leader, or its keys"
                     + " change too often; retry later",
                 failure));
       }
+    }
+
+    private void retry() {
+      isRetryScheduled = false;
+      send();
+    }
+
+    private void failUnlessInFlight(Throwable failure) {
+      if (inFlight.isEmpty()) {
+        result.fail(failure);
+      }
+    }
+
+    private String nodeAt(int position) {
+      return candidates.get(Math.floorMod(position, candidates.size()));
     }
 
     private long leftMs() {

@@ -11,8 +11,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class CutRequestsTest implements NodeClient {
@@ -23,10 +25,15 @@ final class CutRequestsTest implements NodeClient {
   /** How long each node needs for a cut. The others never reply. */
   private final Map<String, Long> replyMs = new HashMap<>();
 
+  private final Set<String> down = new HashSet<>();
+
   @Override
   @SuppressWarnings("unchecked") // Only cuts are requested.
   public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
     called.add(nodeId);
+    if (down.contains(nodeId)) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.error("no connection"));
+    }
     Promise<R> reply = Promise.promise();
     loop.schedule(timeoutMs, () -> reply.tryFail(ErrorCode.OUTCOME_UNKNOWN.error("no reply")));
     loop.schedule(
@@ -62,6 +69,24 @@ final class CutRequestsTest implements NodeClient {
 
     assertThat(take().succeeded()).isTrue();
     assertThat(called).containsExactly("n2");
+  }
+
+  @Test
+  void aHedgedCallThatFailsIsRetriedOnTheNextNode() {
+    down.add("n2");
+    replyMs.put("n3", 10L);
+
+    assertThat(take().succeeded()).isTrue();
+    assertThat(called).containsExactly("n1", "n2", "n3");
+  }
+
+  @Test
+  void retriesSkipTheNodeInFlightAndDoNotGiveItUp() {
+    down.addAll(Set.of("n2", "n3"));
+    replyMs.put("n1", 4_999L);
+
+    assertThat(take().succeeded()).isTrue();
+    assertThat(called).startsWith("n1", "n2", "n3", "n2").containsOnlyOnce("n1");
   }
 
   @Test
