@@ -65,10 +65,20 @@ public final class WriteBatch {
     final BlockId id;
     final SortedBlock.Builder rows;
     long unchangedSince;
+    private @Nullable Author lastAuthor;
 
     OpenBlock(BlockId id, SortedBlock.Builder rows) {
       this.id = id;
       this.rows = rows;
+    }
+
+    /** The bytes that the next row of a copy needs for its author. A repeated one needs none. */
+    int addAuthor(@Nullable Author author) {
+      if (author == null || author.equals(lastAuthor)) {
+        return 0;
+      }
+      lastAuthor = author;
+      return author.bytes();
     }
 
     Operation build() {
@@ -206,7 +216,7 @@ public final class WriteBatch {
     }
     block.rows.add(key, value, ttlMs, version.stamp().modification());
     block.unchangedSince = Math.max(block.unchangedSince, since);
-    added(1, key.length + value.length);
+    added(1, key.length + value.length + (isCopy ? block.addAuthor(version.stamp().author()) : 0));
   }
 
   /** Adds a deletion, and sends the batch when it is full. */

@@ -32,6 +32,11 @@ final class UploadedRows implements BackupCheck.Inspector {
   /** Groups store authors outside of quotas, so those of an upload count beyond this size. */
   private static final long FREE_AUTHOR_BYTES = 1 << 20;
 
+  /** A tenant's name, a slash and a user's name. */
+  private static final int MAX_USER_LENGTH = 64 + 1 + Limits.MAX_USERNAME_LENGTH;
+
+  private static final int MAX_API_KEY_ID_LENGTH = 64;
+
   private final BackupInfo backup;
   private final StorageQuota quota;
   private final boolean isAuthentic;
@@ -81,6 +86,10 @@ final class UploadedRows implements BackupCheck.Inspector {
         || version.stamp().timeMs() > nowMs + Limits.MAX_TTL_MS) {
       throw invalid(part, "a time too far in the future");
     }
+    Author author = version.stamp().author();
+    if (author != null && !isAuthentic && isTooLong(author)) {
+      throw invalid(part, "an author whose name is too long");
+    }
     if (backup.shards() > 0) {
       int shard = StoreKeys.routedShard(StoreKeys.shardOf(row.key()));
       if (!fileByShard.computeIfAbsent(shard, first -> part.file()).equals(part.file())) {
@@ -88,7 +97,7 @@ final class UploadedRows implements BackupCheck.Inspector {
       }
     }
     keys += isKept ? 0 : 1;
-    bytes += name.length + version.value().length + authorBytes(version.stamp().author());
+    bytes += name.length + version.value().length + authorBytes(author);
     requireQuota();
   }
 
@@ -108,6 +117,11 @@ final class UploadedRows implements BackupCheck.Inspector {
         && kept.sequence() < MAX_SEQUENCE
         && keptOfKey <= KeptRow.MAX_ROWS
         && (newer == null || !isSameKey || kept.sequence() < newer.sequence());
+  }
+
+  private static boolean isTooLong(Author author) {
+    return author.user().length() > MAX_USER_LENGTH
+        || author.apiKeyId().length() > MAX_API_KEY_ID_LENGTH;
   }
 
   private int authorBytes(@Nullable Author author) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.kv.RevertEffect;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.Await;
@@ -13,6 +14,7 @@ import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Hold;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
@@ -78,6 +80,29 @@ class WriteBatchTest {
     batch.flush();
     assertThat(group.machine().position().keys()).isEqualTo(3_000);
     assertThat(revisionsOf(3_000)).isLessThan(15);
+  }
+
+  private void copyKeys(int keys, int authors) {
+    batch.useBlocks();
+    batch.copy();
+    for (int i = 0; i < keys; i++) {
+      Author author = new Author("u".repeat(2_000), "k".repeat(2_000), i % authors);
+      Version version = new Version(1, 1, 1, 0, 0, new byte[1]).withStamp(new Stamp(1, 0, author));
+      batch.put(SHARD, key(i), version, 0, Condition.ABSENT);
+    }
+    batch.flush();
+  }
+
+  @Test
+  void alternatingAuthorsCountTowardsTheSizeOfABatch() {
+    copyKeys(1_000, 2);
+    assertThat(revisionsOf(1_000)).as("4 MB in batches of 256 KiB").isGreaterThanOrEqualTo(15);
+  }
+
+  @Test
+  void aRepeatedAuthorCountsOnce() {
+    copyKeys(1_000, 1);
+    assertThat(revisionsOf(1_000)).isLessThan(10);
   }
 
   @Test

@@ -58,6 +58,10 @@ class ForgedUploadTest {
     return kept(KeptRow.of(K, sequence, version(K)).name());
   }
 
+  private static Version by(String user, String apiKeyId) {
+    return version(K).withStamp(new Stamp(1, 0, new Author(user, apiKeyId, 0)));
+  }
+
   private static Named<Consumer<ForgedFile>> forgery(String name, Consumer<ForgedFile> change) {
     return Named.of(name, change);
   }
@@ -78,6 +82,8 @@ class ForgedUploadTest {
         forgery(
             "an endless TTL",
             f -> f.row(storeKey(TENANT, K), new Version(1, 1, 1, 1L << 60, 0, K))),
+        forgery("a long user", f -> f.row(storeKey(TENANT, K), by("u".repeat(400), ""))),
+        forgery("a long API key id", f -> f.row(storeKey(TENANT, K), by("u", "k".repeat(100)))),
         forgery("a kept version without a name", f -> f.row(kept(new byte[0]), older)),
         forgery("a malformed kept version", f -> f.row(kept(K), older)),
         forgery("the last sequence number", f -> f.row(kept(Long.MAX_VALUE), older)),
@@ -121,6 +127,14 @@ class ForgedUploadTest {
     file.put("large", new byte[Limits.MAX_VALUE_BYTES])
         .row(kept(1), version(K))
         .row(kept(2), version(K));
+
+    assertThat(cluster.upload(SHOP, file.sealed(KEY, false), KEY).keys()).isEqualTo(2);
+  }
+
+  @Test
+  void theLongestRealAuthorIsAccepted() throws IOException {
+    String user = "t".repeat(64) + "/" + "u".repeat(Limits.MAX_USERNAME_LENGTH);
+    file.row(storeKey(TENANT, bytes("other")), by(user, Integer.MAX_VALUE + "k" + "0".repeat(16)));
 
     assertThat(cluster.upload(SHOP, file.sealed(KEY, false), KEY).keys()).isEqualTo(2);
   }
@@ -180,8 +194,8 @@ class ForgedUploadTest {
 
   @Test
   void madeUpAuthorsCountAgainstTheQuota() {
-    for (int i = 0; i < 500; i++) {
-      Stamp stamp = new Stamp(1, 0, new Author("u".repeat(2_000), "", i));
+    for (int i = 0; i < 2_000; i++) {
+      Stamp stamp = new Stamp(1, 0, new Author("u".repeat(300), "", i));
       file.row(storeKey(TENANT, bytes("k" + i)), version(K).withStamp(stamp));
     }
 
