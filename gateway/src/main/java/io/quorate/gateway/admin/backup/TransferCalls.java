@@ -61,7 +61,8 @@ record TransferCalls(CatalogSource catalogs, NodeClient nodes) {
 
   /**
    * Begins a transfer, and returns its node. A tenant's transfers go to the same node, whose limits
-   * then hold for the cluster. Those of staff go on to a node that has room.
+   * then hold for the cluster. If that node is full, only a tenant's upload is rejected: parallel
+   * uploads on several nodes could pass its limit of backups.
    */
   Future<String> begin(BeginTransferRequest request) {
     FormatLevel.OPERATIONS.require(catalogs.current(), "downloading or uploading a backup");
@@ -91,7 +92,7 @@ record TransferCalls(CatalogSource catalogs, NodeClient nodes) {
               }
               boolean isByStaff = request.getTenantId() == Principal.SYSTEM_TENANT_ID;
               return code == ErrorCode.BACKUP_STORE_MISSING
-                      || (code == ErrorCode.TOO_MANY_REQUESTS && isByStaff)
+                      || (code == ErrorCode.OVERLOADED && (isByStaff || !request.hasUpload()))
                   ? begin(request, others, failure)
                   : Future.failedFuture(failure);
             });

@@ -3,7 +3,6 @@ package io.quorate.storage.background.backup.transfer;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.admin.BackupEnvelope;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import java.io.BufferedOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,16 +15,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A buffer of one piece between a transfer's thread and the calls of its gateway. The thread uses
- * it as a stream, which fails when the other side stays silent. Thread-safe.
+ * it as a stream, which fails when the other side stays silent or is too slow. Thread-safe.
  */
 final class Pipe {
   private final Duration idleTimeout;
+
+  /** Only the transfer's thread uses it. */
+  private final MinimumRate rate;
+
   private @Nullable ByteString piece;
   private long offered;
   private boolean isClosed;
 
   Pipe(Duration idleTimeout) {
     this.idleTimeout = idleTimeout;
+    this.rate = new MinimumRate(idleTimeout.multipliedBy(2));
   }
 
   /** The bytes of all pieces that were accepted. */
@@ -76,12 +80,42 @@ final class Pipe {
     }
   }
 
+  private ByteString receive() {
+    long startNanos = System.nanoTime();
+    ByteString next = poll(allowedWait());
+    if (next == null) {
+      throw stalled();
+    }
+    rate.transferred(next.size(), Duration.ofNanos(System.nanoTime() - startNanos));
+    return next;
+  }
+
+  private void send(ByteString next) {
+    long startNanos = System.nanoTime();
+    if (!offer(offered(), next, allowedWait())) {
+      throw stalled();
+    }
+    rate.transferred(next.size(), Duration.ofNanos(System.nanoTime() - startNanos));
+  }
+
+  private boolean isBehind() {
+    return rate.allowedWait().compareTo(idleTimeout) < 0;
+  }
+
+  private Duration allowedWait() {
+    return isBehind() ? rate.allowedWait() : idleTimeout;
+  }
+
   private RuntimeException stalled() {
-    QuorateException idle =
-        ErrorCode.DEADLINE_EXCEEDED.error(
-            "the transfer was idle for %s seconds; start it again"
+    if (isClosed()) {
+      return new CancellationException("cancelled");
+    }
+    return ErrorCode.DEADLINE_EXCEEDED.error(
+        isBehind()
+            ? "the transfer was slower than %s KiB per second; start it again over a faster link"
+                .formatted(MinimumRate.BYTES_PER_SECOND >> 10)
+            : "the transfer was idle for %s seconds; start it again"
                 .formatted(idleTimeout.toSeconds()));
-    return isClosed() ? new CancellationException("cancelled") : idle;
   }
 
   /**
@@ -106,12 +140,8 @@ final class Pipe {
           return -1;
         }
         if (unread.isEmpty()) {
-          ByteString next = poll(idleTimeout);
-          if (next == null) {
-            throw stalled();
-          }
-          unread = next;
-          pace.accept(next.size());
+          unread = receive();
+          pace.accept(unread.size());
         }
         int count = Math.min(length, unread.size());
         unread.substring(0, count).copyTo(into, offset);
@@ -137,9 +167,7 @@ final class Pipe {
 
           @Override
           public void write(byte[] bytes, int offset, int length) {
-            if (!offer(offered(), ByteString.copyFrom(bytes, offset, length), idleTimeout)) {
-              throw stalled();
-            }
+            send(ByteString.copyFrom(bytes, offset, length));
             pace.accept(length);
           }
 

@@ -24,6 +24,7 @@ final class Transfer {
 
   private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
   private final long begunNanos = System.nanoTime();
+  private volatile boolean wasCalled;
 
   /**
    * How a transfer has ended.
@@ -46,6 +47,11 @@ final class Transfer {
     return !outcome.isDone();
   }
 
+  /** Whether any call has followed the one that began it. */
+  boolean wasCalled() {
+    return wasCalled;
+  }
+
   boolean hasEndedFor(Duration time) {
     return outcome.isDone() && System.nanoTime() - outcome.join().atNanos() > time.toNanos();
   }
@@ -60,6 +66,7 @@ final class Transfer {
    * @throws QuorateException why the transfer has failed
    */
   TransferReply serve(TransferRequest call) {
+    wasCalled = true;
     TransferReply.Builder reply = TransferReply.newBuilder();
     boolean mayWait = waiting.tryAcquire();
     try {

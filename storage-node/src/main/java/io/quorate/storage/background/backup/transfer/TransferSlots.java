@@ -11,7 +11,8 @@ import java.util.Map;
 /**
  * A node's running transfers, and the results of those that have ended. Tenants can't take the last
  * slot from staff. Each has one upload at a time, so parallel uploads can't pass its limit of
- * backups. Thread-safe.
+ * backups. A full node and a tenant at its own limit have different error codes, because the
+ * gateway tries another node only for the former. Thread-safe.
  */
 final class TransferSlots {
   static final int MAX_RUNNING = 4;
@@ -50,7 +51,7 @@ final class TransferSlots {
     }
     long ofTenants = all.stream().filter(one -> !isByStaff(one)).count();
     if (all.size() >= MAX_RUNNING || (!isByStaff(next) && ofTenants >= MAX_RUNNING - 1)) {
-      throw ErrorCode.TOO_MANY_REQUESTS.error(
+      throw ErrorCode.OVERLOADED.error(
           "too many backups are being downloaded or uploaded; retry later");
     }
   }

@@ -99,7 +99,8 @@ public final class Transfers {
       LOG.error("backup transfer failed backup={}", transfer.request.getBackupId(), e);
     } finally {
       try {
-        if (transfer.request.hasUpload()) {
+        // A gateway that missed the reply to begin has given the same id to another node.
+        if (transfer.request.hasUpload() && transfer.wasCalled()) {
           String result = failure == null ? "ok" : failure.code().code();
           audit.accept(UploadIds.auditEvent(transfer.request, result));
         }
@@ -160,7 +161,7 @@ public final class Transfers {
     }
   }
 
-  private boolean isRunning(String backupId) {
+  boolean isRunning(String backupId) {
     return slots.running().stream().anyMatch(one -> one.request.getBackupId().equals(backupId));
   }
 

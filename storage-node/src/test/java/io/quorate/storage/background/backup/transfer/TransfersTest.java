@@ -14,6 +14,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.Await;
 import io.quorate.storage.background.backup.transfer.FileCluster.Sender;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -214,6 +215,43 @@ class TransfersTest {
   }
 
   @Test
+  void anUploadThatTricklesIsEnded() throws IOException {
+    FileCluster impatient = cluster("c3", MasterKeySource.NONE, Duration.ofMillis(300));
+    byte[] file = large().sealed(KEY, false);
+    TransferRequest.Builder upload = impatient.beginUpload(SHOP, file.length, KEY);
+
+    fails(
+        ErrorCode.DEADLINE_EXCEEDED,
+        () -> {
+          for (int sent = 0; sent < 100; ) {
+            sent = (int) impatient.send(upload, file, sent, sent + 1).getReceivedBytes();
+            Thread.sleep(30); // The client's pace.
+          }
+        });
+  }
+
+  /** Its gateway got no reply in time, and has begun the same upload on another node. */
+  @Test
+  void anUploadThatNoCallHasReachedHasNoResult() throws IOException {
+    FileCluster late = cluster("c3", MasterKeySource.NONE, Duration.ofMillis(50));
+    String backupId = late.beginUpload(SHOP, 1_000, KEY).getTransferId();
+
+    Await.until(() -> !late.transfers.isRunning(backupId), 30);
+
+    assertThat(late.audited).isEmpty();
+  }
+
+  @Test
+  void anUploadThatIsCancelledBeforeItsFirstPieceHasAResult() {
+    TransferRequest.Builder upload = other.beginUpload(SHOP, 1_000, KEY);
+
+    other.transfers.serve(upload.setCancel(true).build());
+    Await.until(() -> !other.transfers.isRunning(upload.getTransferId()), 30);
+
+    assertThat(other.audited).extracting(AuditEvent::getResult).containsExactly("conflict");
+  }
+
+  @Test
   void theRemainsOfAKilledNodeAreSweptAndOtherUploadsStay() throws IOException {
     byte[] file = large().sealed(KEY, false);
     String complete = other.upload(ADMIN, home.download(ID, KEY), KEY).backupId();
@@ -245,9 +283,9 @@ class TransfersTest {
     home.beginDownload(ACME, ID, "");
     fails(ErrorCode.TOO_MANY_REQUESTS, () -> home.beginDownload(ACME, ID, ""));
     home.beginUpload(SHOP, 1_000, "");
-    fails(ErrorCode.TOO_MANY_REQUESTS, () -> home.beginDownload(SHOP, ID, ""));
+    fails(ErrorCode.OVERLOADED, () -> home.beginDownload(SHOP, ID, ""));
     home.beginUpload(ADMIN, 1_000, "");
-    fails(ErrorCode.TOO_MANY_REQUESTS, () -> home.beginUpload(ADMIN, 1_000, ""));
+    fails(ErrorCode.OVERLOADED, () -> home.beginUpload(ADMIN, 1_000, ""));
 
     home.transfers.serve(first.clone().setCancel(true).build());
     fails(ErrorCode.CONFLICT, () -> home.finish(first, new byte[1_000]));
