@@ -66,6 +66,19 @@ final class JobAuditTest {
   }
 
   @Test
+  void aTestThatFindsDamage() {
+    CatalogChange.Builder test = CatalogChange.newBuilder();
+    test.getTestBackupBuilder().getWorkBuilder().setTenant("acme").setRequestedBy(TENANT);
+    long jobId = cluster.catalog.change(test).getJobId();
+    CatalogChange.Builder step = CatalogChange.newBuilder();
+    step.getAdvanceJobBuilder().setJobId(jobId).getBackupBuilder().setError("backup_damaged");
+
+    cluster.catalog.change(step);
+
+    assertOutcome(Start.RESTORE, jobId, "failed");
+  }
+
+  @Test
   void aJobThatAnotherChangeEnds() {
     long move = cluster.begin(Start.MOVE);
 
