@@ -23,18 +23,18 @@ final class RoundTimes {
 
   /** Round one needs no quorum unless it holds, so it can only raise the estimate. */
   synchronized void observed(long tookMs) {
-    roundMs = Math.max(roundMs, Math.min(MAX_ROUND_MS, tookMs));
+    roundMs = Math.max(roundMs, (int) Math.min(MAX_ROUND_MS, tookMs));
   }
 
   synchronized void confirmed(long tookMs) {
-    roundMs = next(roundMs, Math.min(MAX_ROUND_MS, tookMs));
+    roundMs = next(roundMs, (int) Math.min(MAX_ROUND_MS, tookMs));
   }
 
   synchronized void paused(long tookMs) {
-    drainedMs = next(drainedMs, Math.min(MAX_LOADED_DRAIN_MS, tookMs));
+    drainedMs = next(drainedMs, (int) Math.min(MAX_LOADED_DRAIN_MS, tookMs));
   }
 
-  private static double next(double estimate, long sample) {
+  private static double next(double estimate, int sample) {
     return Math.max(sample, estimate + (sample - estimate) * DECAY);
   }
 
