@@ -3,10 +3,8 @@ package io.quorate.system.fault.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupRequests.CreateBackup;
-import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.BackupRequests.RestoreBackup;
 import io.quorate.client.admin.JobInfo;
-import io.quorate.client.admin.RestoreComparison;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.KvApi;
@@ -19,11 +17,10 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A tenant in both groups that counts up one key now and then, and is restored to past times. */
-final class QuietTenant {
+final class QuietCounter {
   static final String NAME = "quiet";
   private static final String PASSWORD = "a long enough password";
   private static final String KEY = "counter";
@@ -38,7 +35,7 @@ final class QuietTenant {
 
   private record Write(Instant sent, Instant acknowledged) {}
 
-  QuietTenant(NetworkedCluster cluster, Moves jobs) throws IOException, InterruptedException {
+  QuietCounter(NetworkedCluster cluster, Moves jobs) throws IOException, InterruptedException {
     this.gateway = cluster.url("gw1");
     this.admin = cluster.admin("gw1");
     this.jobs = jobs;
@@ -61,18 +58,6 @@ final class QuietTenant {
   String backUp() throws InterruptedException {
     JobInfo job = jobs.awaitOk(jobs.staff().admin().call(new CreateBackup(NAME)));
     return job.target().substring("backup/".length());
-  }
-
-  /** Why a restore to a time would fail, by its dry run. */
-  Optional<String> refusalAt(String backup, Instant time) throws InterruptedException {
-    PlanRestore plan = new PlanRestore(backup, null, null, NAME, time.toString(), null);
-    RestoreComparison comparison =
-        Await.until(
-            "the archive has " + time,
-            Await.PATIENCE,
-            () -> Objects.requireNonNull(jobs.staff().admin().call(plan).comparison()),
-            found -> found.incomplete() == null);
-    return Optional.ofNullable(comparison.failure());
   }
 
   /** Restores a copy, which must have the value that the key had at the time that it reports. */

@@ -3,9 +3,13 @@ package io.quorate.system.fault.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
+import io.quorate.client.admin.RestoreComparison;
 import io.quorate.system.harness.AdminApi;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.ResultTable;
 import io.quorate.system.harness.http.Response;
@@ -26,6 +30,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -57,6 +62,7 @@ final class SlowLinkIT {
 
   @AutoClose private NetworkedCluster cluster;
   @AutoClose private Moves jobs;
+  @AutoClose private QuorateClient owner;
 
   @AutoClose("shutdownNow")
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -69,9 +75,10 @@ final class SlowLinkIT {
           "Snapshot scans",
           "Moves",
           "Restorable seconds of a quiet tenant",
+          "Of the busy tenant",
           "Transactions");
   private Session session;
-  private QuietTenant quiet;
+  private QuietCounter quiet;
 
   /** Returns why it has failed. */
   private interface Action {
@@ -95,7 +102,8 @@ final class SlowLinkIT {
     try (KvApi kv = new KvApi(cluster.url("gw1"), session)) {
       kv.postJson("/v1/txn", Bank.opening().toString()).expect(200);
     }
-    quiet = new QuietTenant(cluster, jobs);
+    owner = TransactionCalls.signIn(cluster, "default");
+    quiet = new QuietCounter(cluster, jobs);
   }
 
   @Test
@@ -115,6 +123,8 @@ final class SlowLinkIT {
     admin.makeLeader("g1", "n1");
     admin.makeLeader("g2", "n2");
     String backup = quiet.backUp();
+    BankCopies bank = new BankCopies(cluster.url("gw1"), admin, jobs, owner);
+    BankCopies.Backup ofBank = bank.backUp(false);
     Set<Link> links = new HashSet<>(Network.between(List.of("n1", "gw1"), List.of("n2", "n3")));
     links.addAll(Network.between(List.of("n2"), List.of("n3")));
     cluster.network().delay(links, new Shape(tripMs / 2, 0, 0));
@@ -139,10 +149,32 @@ final class SlowLinkIT {
       quiet.restoreAt(backup, from.plusSeconds((long) i * seconds / RESTORES));
     }
     String restorable =
-        count(tripMs + " ms: second", seconds, i -> quiet.refusalAt(backup, from.plusSeconds(i)));
+        count(
+            tripMs + " ms: second",
+            seconds,
+            i -> refusalAt(QuietCounter.NAME, backup, from.plusSeconds(i)));
+    String busy = restoreBusyTenant(bank, ofBank, from, seconds);
     assertThat(transactions).isGreaterThan(CLIENTS);
     String rate = ResultTable.cell("%.1f a second", (double) transactions / seconds);
-    table.add(tripMs + " ms", backups, scans, moves, restorable, rate);
+    table.add(tripMs + " ms", backups, scans, moves, restorable, busy, rate);
+  }
+
+  /**
+   * The busy tenant may have gaps. Some of its restorable seconds are restored, and must be whole.
+   */
+  private String restoreBusyTenant(
+      BankCopies bank, BankCopies.Backup backup, Instant from, int seconds) throws Exception {
+    List<Instant> restorable = new ArrayList<>();
+    for (int i = 0; i < seconds; i++) {
+      if (refusalAt("default", backup.id(), from.plusSeconds(i)).isEmpty()) {
+        restorable.add(from.plusSeconds(i));
+      }
+    }
+    assertThat(restorable).as("restore points of the busy tenant").hasSizeGreaterThan(RESTORES);
+    for (int i = 1; i <= RESTORES; i++) {
+      var unused = bank.restoreAt(backup, restorable.get(i * restorable.size() / RESTORES - 1));
+    }
+    return restorable.size() + " of " + seconds;
   }
 
   private String count(String what, int times, Action action) throws Exception {
@@ -158,6 +190,19 @@ final class SlowLinkIT {
     System.out.printf(
         "%s: %s of %s, the longest in %s ms%n", what, succeeded, times, longestNanos / 1_000_000);
     return succeeded + " of " + times;
+  }
+
+  /** Why a restore to a time would fail, by its dry run. */
+  private Optional<String> refusalAt(String tenant, String backup, Instant time)
+      throws InterruptedException {
+    PlanRestore plan = new PlanRestore(backup, null, null, tenant, time.toString(), null);
+    RestoreComparison comparison =
+        Await.until(
+            "the archive has " + time,
+            Await.PATIENCE,
+            () -> Objects.requireNonNull(jobs.staff().admin().call(plan).comparison()),
+            found -> found.incomplete() == null);
+    return Optional.ofNullable(comparison.failure());
   }
 
   /** The Java client would retry a refused backup. */
