@@ -624,6 +624,9 @@ final class AdminRoutesTest {
       nodes.backups.set(0, backup);
       assertThat(post("/admin/v1/backups/b:try", "backup", "").statusCode()).isEqualTo(201);
       assertThat(nodes.changes).singleElement().matches(CatalogChange::hasTestBackup);
+      assertThat(nodes.changes.get(0).getTestBackup().getWork().getTenantId())
+          .as("whose audit log gets the test")
+          .isEqualTo(backup.shards() > 0 ? 2 : 0);
     }
   }
 

@@ -14,7 +14,9 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.SurveyBackupsRequest;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TestBackupRequest;
+import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.catalog.FormatLevel;
 import io.vertx.core.Future;
 import java.util.List;
@@ -82,6 +84,16 @@ public record BackupStatusActions(BackupActions backups, CatalogClient client) {
             .setTenant(backup.tenant())
             .setGroup(Objects.requireNonNullElse(backup.group(), ""))
             .setRequestedBy(call.caller().isStaff() ? 0 : call.caller().tenantId());
+    backups
+        .catalogs()
+        .tenants()
+        .find(backup.tenant())
+        .map(TenantRecord::getTenantId)
+        .filter(
+            tenantId ->
+                BackupOwners.isOf(
+                    backup, catalog.getCluster().getClusterId(), backup.tenant(), tenantId))
+        .ifPresent(work::setTenantId);
     return begin(call, work, call.request().priority());
   }
 

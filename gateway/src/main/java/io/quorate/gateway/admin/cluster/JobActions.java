@@ -21,6 +21,7 @@ import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Job;
+import io.quorate.proto.job.RevertJob;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.Comparator;
@@ -128,7 +129,7 @@ public record JobActions(CatalogClient client, Supplier<Future<ClusterView>> vie
   private static boolean maySee(Principal caller, JobRecord job) {
     return caller.isStaff()
         || (Job.of(job).isVisibleTo(caller.tenantId())
-            && (!job.hasRevert() || caller.has(Permission.DATA_USE)));
+            && (!(Job.of(job) instanceof RevertJob) || caller.has(Permission.DATA_USE)));
   }
 
   private Future<JobInfo> updateJob(Call<UpdateJob> call) {

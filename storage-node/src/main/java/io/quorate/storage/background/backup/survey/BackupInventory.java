@@ -102,10 +102,10 @@ public final class BackupInventory {
     try {
       manifest = store.read(backupId);
       for (BackupInfo.Part part : manifest.parts()) {
-        String damage = store.access(() -> inspect(store, backupId, part, keyIds));
-        if (damage != null) {
+        Optional<String> damage = store.access(() -> inspect(store, backupId, part, keyIds));
+        if (damage.isPresent()) {
           // A backup that is being deleted loses its manifest first.
-          return new Inspection(store.read(backupId), List.copyOf(keyIds), damage);
+          return new Inspection(store.read(backupId), List.copyOf(keyIds), damage.get());
         }
       }
     } catch (QuorateException e) {
@@ -123,19 +123,19 @@ public final class BackupInventory {
         mark != null && mark.state() == State.DAMAGED ? store.ledger().detail(mark) : null);
   }
 
-  private static @Nullable String inspect(
+  private static Optional<String> inspect(
       BackupStore store, String backupId, BackupInfo.Part part, Set<String> keyIds)
       throws IOException {
     String what = "backup %s can't be used: %s ".formatted(backupId, part.file());
     try {
       store.keyIdOf(backupId, part.file()).ifPresent(keyIds::add);
       return store.files().size(backupId, part.file()) == part.sizeBytes()
-          ? null
-          : what + "has the wrong size";
+          ? Optional.empty()
+          : Optional.of(what + "has the wrong size");
     } catch (NoSuchFileException e) {
       // An unmounted store must not make its backups look damaged.
       store.requireIdentity();
-      return what + "is missing";
+      return Optional.of(what + "is missing");
     }
   }
 

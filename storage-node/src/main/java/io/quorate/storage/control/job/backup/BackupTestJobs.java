@@ -48,12 +48,9 @@ public final class BackupTestJobs implements JobKind {
     catalog.describe(
         KIND, work.getBackupId().isEmpty() ? "backup-store" : "backup/" + work.getBackupId());
     catalog.detail("trial", "true");
-    // Staff can test the backup of another cluster's tenant of that name.
-    if (work.getScheduled() || work.getRequestedBy() != 0) {
-      catalog
-          .findTenant(work.getTenant())
-          .ifPresent(tenant -> AuditLog.includeTenant(tenant, catalog));
-    }
+    catalog
+        .findTenant(work.getTenant(), work.getTenantId())
+        .ifPresent(tenant -> AuditLog.includeTenant(tenant, catalog));
     FormatLevels.require(FormatLevel.OPERATIONS, "this test", catalog);
     requireBelowLimits(work, catalog);
     JobRecord.Builder job =

@@ -207,6 +207,7 @@ public final class ScheduledBackups {
     test.getWorkBuilder()
         .setBackupId(work.getBackupId())
         .setTenant(work.getTenant().getName())
+        .setTenantId(work.getTenant().getTenantId())
         .setGroup(work.getGroup())
         .setScheduled(true);
     return test.build();
