@@ -6,6 +6,7 @@ export const ACTIONS = {
   'api_key.create': 'Create the API key %',
   'api_key.delete': 'Revoke the API key %',
   'audit.update': 'Change the retention of audit logs',
+  'backup.accept_keys': 'Accept backup keys',
   'backup.adopt_store': 'Adopt a backup store',
   'backup.create': 'Back up %',
   'backup.delete': 'Delete the backup %',

@@ -7,6 +7,7 @@ import io.quorate.client.admin.ArchiveLoss;
 import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupStatus;
+import io.quorate.client.admin.RestorableTimes;
 import io.quorate.gateway.admin.access.AuditRoutes;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.fake.FakeNodes;
@@ -703,6 +704,15 @@ final class AdminRoutesTest {
         .contains("a file of g1");
     assertThat(send(request("/admin/v1/backup-status", "owner").GET()).body())
         .contains("\"archive_losses\":[]");
+    var withGap =
+        new RestorableTimes(
+            "t", 2, BACKUP_AT, "b", BACKUP_AT, List.of(), 1, 5_000, List.of(), null);
+    nodes.backupStatus =
+        new BackupStatus(
+            BACKUP_AT, true, List.of(withGap), List.of(), nodes.backupStatus.archiveLosses(), true);
+    assertThat(send(request("/admin/v1/backup-status", "owner").GET()).body())
+        .contains("a file of the archive is lost")
+        .doesNotContain("g1");
     assertThat(send(request("/admin/v1/backup-status?tenant=system", "owner").GET()).statusCode())
         .isEqualTo(404);
   }

@@ -69,7 +69,13 @@ public interface BackupFileRequests {
       @Schema(example = UPLOAD) String upload,
       @Schema(value = "The position of the piece in the file", example = "0") long offset,
       byte[] content)
-      implements AdminRequest<BackupUploadInfo> {}
+      implements AdminRequest<BackupUploadInfo> {
+    @Override
+    public String toString() {
+      return "SendBackupPiece[upload=%s, offset=%s, bytes=%s]"
+          .formatted(upload, offset, content.length);
+    }
+  }
 
   @RequiredPermission(Permission.BACKUP_RESTORE)
   @AdminRoute(

@@ -9,7 +9,8 @@ public record BackupStatus(
         boolean archive,
     @Schema("The whole cluster as `system`, and then the tenants") List<RestorableTimes> tenants,
     @Schema("This cluster's backups, newest first") List<BackupCondition> backups,
-    @Schema("For staff: the files of the archive that can't be read; the 100 that were found last")
+    @Schema(
+            "The files of the archive that can't be read; the 100 that were found last. Owners get at most one, without its name")
         List<ArchiveLoss> archiveLosses,
     @Schema("False if the time ran out before the older backups of the tenant were examined")
         boolean complete) {

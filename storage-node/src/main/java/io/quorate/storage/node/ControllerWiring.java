@@ -11,7 +11,7 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.background.backup.store.BackupStoreReload;
 import io.quorate.storage.background.backup.transfer.ResultAudit;
-import io.quorate.storage.background.backup.transfer.Transfers;
+import io.quorate.storage.background.backup.transfer.TransferRunner;
 import io.quorate.storage.background.cut.CutCoordinator;
 import io.quorate.storage.background.cut.CutParticipant;
 import io.quorate.storage.background.cut.CutRecorder;
@@ -77,7 +77,7 @@ final class ControllerWiring {
   final QuorumProbe quorums;
   final AutopilotService autopilot;
   final NodeBackups backups;
-  final Transfers transfers;
+  final TransferRunner transfers;
   final RangeDeletionJournal deletions;
   final Founding founding;
 
@@ -188,13 +188,13 @@ final class ControllerWiring {
     process.everySecond("reporting to the leader of meta", 1, reports::tick);
 
     this.transfers =
-        new Transfers(
+        new TransferRunner(
             backups.store(),
             process.nodeId,
             local.throttle.limitedTo(() -> process.live.get().backup().bytesPerSecond()),
             process.clock::nowMs,
             new ResultAudit(meta::audit),
-            Transfers.IDLE_TIMEOUT);
+            TransferRunner.IDLE_TIMEOUT);
     process.everySecond(
         "deleting the remains of uploads",
         1,

@@ -35,6 +35,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.background.backup.restore.BackupReader;
 import io.quorate.storage.background.backup.store.BackupStore;
@@ -260,6 +261,7 @@ class ClusterBackupTest extends BackupCalls {
     JobRecord job = ended(restore(backupId, "old", 16));
     assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
     assertThat(contents("old")).hasSize(40).containsEntry("key/40", "value 40");
+    assertThat(tested(backupId).keys()).isEqualTo(40);
   }
 
   /** A manifest of the earlier version, with parts of this one. */
@@ -276,6 +278,12 @@ class ClusterBackupTest extends BackupCalls {
     JobRecord job = ended(restore(backupId, "upgraded-2", 4));
     assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
     assertThat(contents("upgraded-2")).isEqualTo(contents("upgraded")).hasSize(3);
+    assertThat(tested(backupId).keys()).isEqualTo(3);
+  }
+
+  private static BackupInfo tested(String backupId) {
+    BackupStore store = new BackupStore(cluster.config("n1").backup());
+    return new BackupCheck(store, BackgroundThrottle.unlimited(), () -> false).run(backupId);
   }
 
   private static void rewriteManifest(String backupId, UnaryOperator<String> change)

@@ -252,8 +252,8 @@ class ClusterLifeTest {
     for (ListCatalogResponse.Row row : log.getRowsList()) {
       byte[] line = row.getRecord().toByteArray();
       chain.accept(line);
-      // A new cluster adopts its backup store by itself.
-      boolean isOwn = AuditLine.read(line).getAction().equals("backup.adopt_store");
+      // A new cluster adopts its backup store and its keys by itself.
+      boolean isOwn = AuditLine.read(line).getAction().matches("backup.(adopt_store|accept_keys)");
       assertThat(AuditLine.read(line).getActor().getSubject())
           .isEqualTo(isOwn ? "quorate" : "test");
     }

@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -248,6 +249,28 @@ class RestorableTimesTest extends BackupCalls {
       assertThat(status("solo").tenants().get(0).backupId()).isEqualTo(backups.get(2).backupId());
       assertThat(ended(restore(newest.backupId(), "without-a-time", 1)).getResult())
           .isEqualTo("backup_damaged");
+    }
+    assertIntact();
+  }
+
+  @Test
+  void aRestoreRecordsTheDamagedSegmentThatItMeets() throws IOException {
+    BackupInfo backup = backups.get(1);
+    Path segment =
+        files.stream()
+            .filter(file -> file.getParent().toString().endsWith(".g1"))
+            .reduce((earlier, later) -> later)
+            .orElseThrow();
+    byte[] intact = Files.readAllBytes(segment);
+    try (StoreDamage damage = new StoreDamage(segment, StoreDamage.Kind.TRUNCATED, intact)) {
+      Files.write(segment, Arrays.copyOf(intact, intact.length - 1));
+
+      JobRecord job = restoreAt(backup, "beyond-damage", endMs);
+
+      assertThat(job.getError()).contains(damage.name());
+      assertThat(status("default").archiveLosses())
+          .singleElement()
+          .matches(loss -> loss.problem().contains(damage.name()));
     }
     assertIntact();
   }

@@ -1,11 +1,13 @@
 package io.quorate.gateway.admin.backup;
 
+import io.quorate.client.admin.ArchiveLoss;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.GetBackupStatus;
 import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.BackupRequests.TryBackupStore;
 import io.quorate.client.admin.BackupStatus;
 import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.RestorableTimes;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
@@ -19,6 +21,7 @@ import io.quorate.internal.v1.TestBackupRequest;
 import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.catalog.FormatLevel;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -53,17 +56,38 @@ public record BackupStatusActions(BackupActions backups, CatalogClient client) {
     }
     return client
         .surveyBackups(request.build(), SURVEY_TIMEOUT_MS)
-        .map(
-            found ->
-                isStaff
-                    ? found
-                    : new BackupStatus(
-                        found.checkedAt(),
-                        found.archive(),
-                        found.tenants(),
-                        found.backups(),
-                        List.of(),
-                        found.complete()));
+        .map(found -> isStaff ? found : forOwners(found));
+  }
+
+  /**
+   * The archive's files belong to all tenants, so an owner only learns of a loss that has cost it
+   * some times.
+   */
+  private static BackupStatus forOwners(BackupStatus found) {
+    List<ArchiveLoss> losses =
+        found.archiveLosses().stream()
+            .filter(
+                loss -> found.tenants().stream().anyMatch(times -> mayHaveLostTimes(times, loss)))
+            .limit(1)
+            .map(
+                loss ->
+                    new ArchiveLoss(
+                        "a file of the archive is lost, so some times can't be restored; make a new backup",
+                        loss.foundAt()))
+            .toList();
+    return new BackupStatus(
+        found.checkedAt(),
+        found.archive(),
+        found.tenants(),
+        found.backups(),
+        losses,
+        found.complete());
+  }
+
+  private static boolean mayHaveLostTimes(RestorableTimes times, ArchiveLoss loss) {
+    String newestAt = times.newestAt();
+    return times.gaps() > 0
+        || (newestAt != null && Instant.parse(newestAt).isBefore(Instant.parse(loss.foundAt())));
   }
 
   private Future<JobInfo> test(Call<TryBackup> call, BackupInfo backup) {

@@ -68,7 +68,7 @@ final class JobAuditTest {
   @Test
   void aTestThatFindsDamage() {
     CatalogChange.Builder test = CatalogChange.newBuilder();
-    test.getTestBackupBuilder().getWorkBuilder().setTenant("acme").setRequestedBy(TENANT);
+    test.getTestBackupBuilder().getWorkBuilder().setTenant("acme").setTenantId(TENANT);
     long jobId = cluster.catalog.change(test).getJobId();
     CatalogChange.Builder step = CatalogChange.newBuilder();
     step.getAdvanceJobBuilder().setJobId(jobId).getBackupBuilder().setError("backup_damaged");

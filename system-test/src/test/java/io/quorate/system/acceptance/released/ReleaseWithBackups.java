@@ -65,6 +65,22 @@ record ReleaseWithBackups(Release release, String tenantBackup, String clusterBa
     assertSame(restore(cluster, "as-backed-up"), release.records("backup"), "value");
     assertSame(
         restore(cluster, "as-archived", "--at=latest"), release.records("expected"), "value");
+    assertPassesItsTests(cluster);
+  }
+
+  /** A test that took an old file for damaged would keep restores from choosing it. */
+  private void assertPassesItsTests(DevCluster cluster) throws Exception {
+    Session staff = cluster.signIn("system");
+    var unused =
+        Await.value(
+            "the upgrade has ended",
+            Await.PATIENCE,
+            () -> quorate(cluster, staff, "backup", "status"));
+    quorate(cluster, staff, "backup", "try", "--all");
+    JsonNode status = Json.parse(quorate(cluster, staff, "backup", "status", "--json"));
+    assertThat(status.required("backups").findValuesAsText("backup_id"))
+        .contains(tenantBackup, clusterBackup);
+    assertThat(status.required("backups").findValuesAsText("state")).containsOnly("passed");
   }
 
   private Iterable<JsonNode> restore(DevCluster cluster, String into, String... options)

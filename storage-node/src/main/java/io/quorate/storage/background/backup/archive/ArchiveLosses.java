@@ -34,6 +34,15 @@ public final class ArchiveLosses {
     return wanted;
   }
 
+  /** The revision at which the file of a mark ends; 0 if its name is unknown to this version. */
+  static long endRevision(BackupLedger.Mark mark) {
+    String[] parts = mark.subject().split("\\.", 5);
+    String name = parts[parts.length - 1];
+    return name.matches("\\d{1,18}")
+        ? Long.parseLong(name)
+        : Segment.parse(name).map(one -> one.to().getRevision()).orElse(0L);
+  }
+
   /** Describes a mark of an archive's file, as a clause. */
   public static String describe(BackupLedger.Mark mark) {
     // The directory has four parts, as in archive.v2.3f9a1c.g1.

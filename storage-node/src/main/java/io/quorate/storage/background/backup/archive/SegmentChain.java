@@ -26,6 +26,10 @@ public final class SegmentChain {
   private final ChangeArchive archive;
   private final HistoryPoint start;
   private final long startMs;
+
+  /** The highest revision at which a lost segment ends; 0 if none is known to be lost. */
+  private final long lostRevision;
+
   private ChangeArchive.Listing listing;
   private boolean hasSearchedEarlier;
 
@@ -36,6 +40,8 @@ public final class SegmentChain {
     this.archive = archive;
     this.start = start;
     this.startMs = startMs;
+    this.lostRevision =
+        archive.losses().values().stream().mapToLong(ArchiveLosses::endRevision).max().orElse(0);
     this.listing = archive.list(startMs - ChangeArchive.CLOCK_SLACK_MS);
   }
 
@@ -124,6 +130,9 @@ public final class SegmentChain {
    * copy of the cluster that was already running at the start is neither.
    */
   public boolean isBroken() {
+    if (hasLostItsEnd()) {
+      return true;
+    }
     if (hasClockGoneBack()) {
       long end = segments().stream().mapToLong(one -> one.to().getRevision()).max().orElseThrow();
       if (listing.segments().stream().anyMatch(one -> one.from().getRevision() > end)) {
@@ -145,6 +154,16 @@ public final class SegmentChain {
       }
     }
     return true;
+  }
+
+  /** A lost segment may have no successor that would reveal the gap. */
+  private boolean hasLostItsEnd() {
+    long end =
+        parents.keySet().stream()
+            .mapToLong(one -> one.to().getRevision())
+            .max()
+            .orElse(start.getRevision());
+    return lostRevision > end;
   }
 
   /** If so, the segment with the last date need not be the newest. */

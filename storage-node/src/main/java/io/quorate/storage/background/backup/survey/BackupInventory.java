@@ -47,7 +47,8 @@ public final class BackupInventory {
           .executor(Runnable::run)
           .build();
 
-  private record Key(int storeGeneration, String backupId, @Nullable Mark mark) {}
+  private record Key(
+      int storeGeneration, String backupId, boolean hasDirectory, @Nullable Mark mark) {}
 
   private record Inspection(
       @Nullable BackupInfo manifest, List<String> keyIds, @Nullable String damage) {
@@ -70,7 +71,8 @@ public final class BackupInventory {
    */
   public List<KnownBackup> list(BackupStore store, String clusterId) {
     Map<String, Mark> marks = store.ledger().marks("");
-    Set<String> ids = new HashSet<>(store.backupIds());
+    Set<String> directories = new HashSet<>(store.backupIds());
+    Set<String> ids = new HashSet<>(directories);
     ids.addAll(marks.keySet());
     List<KnownBackup> backups = new ArrayList<>();
     List<String> candidates = new ArrayList<>(BackupId.newestOf(ids, clusterId, MAX_BACKUPS));
@@ -81,7 +83,9 @@ public final class BackupInventory {
         .forEach(candidates::add);
     Set<String> own = Set.of(clusterId, BackupOwners.uploadsOf(clusterId));
     for (String backupId : candidates) {
-      Key key = new Key(store.generation(), backupId, marks.get(backupId));
+      Key key =
+          new Key(
+              store.generation(), backupId, directories.contains(backupId), marks.get(backupId));
       Optional.ofNullable(inspections.get(key, absent -> inspect(store, backupId, key.mark())))
           .filter(found -> found.manifest() == null || own.contains(found.manifest().clusterId()))
           .ifPresent(found -> backups.add(known(store, key, found)));

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 record AbandonedUploads(String node) {
   /** The rest of the id's day, the longest transfer, and a margin for clocks. */
   private static final long SURELY_OVER_MS =
-      Duration.ofHours(25).plus(Transfers.MAX_DURATION).toMillis();
+      Duration.ofHours(25).plus(TransferRunner.MAX_DURATION).toMillis();
 
   private String marker() {
     return node + ".uploading";

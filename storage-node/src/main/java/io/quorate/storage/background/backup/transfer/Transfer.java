@@ -57,7 +57,8 @@ final class Transfer {
   }
 
   boolean isCancelled() {
-    return pipe.isClosed() || System.nanoTime() - begunNanos > Transfers.MAX_DURATION.toNanos();
+    return pipe.isClosed()
+        || System.nanoTime() - begunNanos > TransferRunner.MAX_DURATION.toNanos();
   }
 
   /**

@@ -18,6 +18,7 @@ import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
 import io.quorate.storage.control.job.Jobs;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -122,6 +123,11 @@ public final class BackupTestJobs implements JobKind {
   @Override
   public long workDone(JobRecord job, JobContext context) {
     return BackupJobs.workOfNodes(job, context);
+  }
+
+  @Override
+  public Map<String, String> auditDetails(JobRecord ended) {
+    return Map.of("trial", "true");
   }
 
   @Override

@@ -54,7 +54,7 @@ public final class RestorabilityFindings {
               "Some times can't be restored, because of these files: "
                   + BackupFindings.firstOf(losses)
                   + ".",
-              "Run quorate backup create --cluster. If you can bring the files or their key back, do so, and run: quorate backup try --all"));
+              "A backup from after these files protects the newer changes; if there is none, run quorate backup create --cluster. This finding ends after a day. If you can bring the files or their key back, do so, and run: quorate backup try --all"));
     }
     lagging.stream()
         .map(RestorableTimes::newestAt)

@@ -12,6 +12,7 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreCatalogRequest;
+import io.quorate.proto.backup.BackupTimes;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.BackupWorks;
@@ -21,6 +22,8 @@ import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.archive.Archiver;
+import io.quorate.storage.background.backup.archive.ChangeArchive;
+import io.quorate.storage.background.backup.check.ArchiveCheck;
 import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.background.backup.restore.BackupReader;
 import io.quorate.storage.background.backup.restore.RestoredCatalog;
@@ -79,7 +82,14 @@ public record RestoreStart(
       return false;
     }
     hurry.run();
-    return !pointInTime(work, backup, cancelled).isArchived(untilMs, tenantId(work, backup));
+    try {
+      return !pointInTime(work, backup, cancelled).isArchived(untilMs, tenantId(work, backup));
+    } catch (QuorateException e) {
+      if (isUnreadable(e)) {
+        return false; // Waiting can't help, and the search for the state reports the file.
+      }
+      throw e;
+    }
   }
 
   /**
@@ -133,10 +143,8 @@ public record RestoreStart(
     try {
       backup = store.verify(work.getBackupId(), throttle, cancelled);
     } catch (QuorateException e) {
-      boolean isUnusable =
-          e.code() == ErrorCode.BACKUP_DAMAGED || e.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
       Optional<String> earlier =
-          isUnusable && FormatLevel.OPERATIONS.isActiveIn(view)
+          isUnreadable(e) && FormatLevel.OPERATIONS.isActiveIn(view)
               ? new RestoreFallback(store, archiver.ownHistory(), cancelled).find(job)
               : Optional.empty();
       result.setFallbackBackupId(earlier.orElseThrow(() -> e)).setDetail(e.detail());
@@ -150,7 +158,7 @@ public record RestoreStart(
       GroupRestores.requireSameShards(backup, view);
     }
     requireWhole(backup, work);
-    PointInTime.Target target = target(work, backup, view, cancelled);
+    PointInTime.Target target = checkedTarget(work, backup, view, throttle, cancelled);
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
     BackupWork found = reaching(work, target.cut());
     result.putAllRevisions(found.getRevisionsMap());
@@ -246,6 +254,39 @@ public record RestoreStart(
         .setReadByEachGroup(
             shards > 0 && shards != BackupTenants.source(backup, work.getSource()).shards())
         .build();
+  }
+
+  /**
+   * Finds the state to restore. If a file of the archive can't be read, the archive is tested, so
+   * that the ledger has the loss. A time before it can then still be restored.
+   */
+  private PointInTime.Target checkedTarget(
+      BackupWork work,
+      BackupInfo backup,
+      CatalogView view,
+      BackgroundThrottle throttle,
+      BooleanSupplier cancelled) {
+    try {
+      return target(work, backup, view, cancelled);
+    } catch (QuorateException unreadable) {
+      if (!isUnreadable(unreadable) || !store.ledger().isKept()) {
+        throw unreadable;
+      }
+      long fromMs = BackupTimes.stateMs(backup) - ChangeArchive.CLOCK_SLACK_MS;
+      var unused = new ArchiveCheck(store, backup.clusterId(), throttle, cancelled).run(fromMs);
+      try {
+        return target(work, backup, view, cancelled);
+      } catch (QuorateException gap) {
+        throw gap.code() == ErrorCode.ARCHIVE_INCOMPLETE
+            ? unreadable.code().error(gap.detail(), unreadable)
+            : gap;
+      }
+    }
+  }
+
+  private static boolean isUnreadable(QuorateException failure) {
+    return failure.code() == ErrorCode.BACKUP_DAMAGED
+        || failure.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
   }
 
   /** The state to restore. It names no groups if it is the backup's, so no changes are applied. */

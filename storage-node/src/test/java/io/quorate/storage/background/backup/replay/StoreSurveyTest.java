@@ -11,6 +11,7 @@ import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.backup.UploadIds;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.time.Timestamps;
+import io.quorate.storage.background.backup.check.ArchiveCheck;
 import io.quorate.storage.background.backup.files.BackupFiles;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.store.BackupFile;
@@ -140,6 +141,42 @@ class StoreSurveyTest {
     assertThat(status().archiveLosses()).hasSize(1);
     store.delete(first);
     assertThat(status().archiveLosses()).isEmpty();
+  }
+
+  @Test
+  void theLatestStateIsNotAnOlderOneBecauseTheLastSegmentIsLost() throws IOException {
+    BackupInfo backup = store.read(backUp());
+    write(2);
+    List<String> names = store.files().list(OF_G1);
+    Files.write(
+        directory.resolve("store").resolve(OF_G1).resolve(names.get(names.size() - 1)),
+        new byte[100]);
+    assertThat(
+            new ArchiveCheck(
+                    store, ArchivedCluster.CLUSTER, BackgroundThrottle.unlimited(), () -> false)
+                .run(0))
+        .isOne();
+    PointInTime search =
+        new PointInTime(store, backup, cluster.writer("meta").archived(), () -> false);
+
+    assertThatThrownBy(() -> search.find(PointInTime.LATEST, 7, true))
+        .hasMessageContainingAll("has a gap", "is damaged");
+    assertThat(search.find(cluster.nowMs - 500, 7, true).cut().getAtMs())
+        .isEqualTo(cluster.nowMs - 500);
+  }
+
+  @Test
+  void theNextSurveyFindsABackupThatWasRemovedByHand() throws IOException {
+    String id = backUp();
+    assertThat(status().backups())
+        .extracting(BackupCondition::state)
+        .containsExactly(BackupCondition.UNTESTED);
+
+    store.files().deleteDirectory(id);
+
+    assertThat(status().backups())
+        .extracting(BackupCondition::state)
+        .containsExactly(BackupCondition.DAMAGED);
   }
 
   @Test

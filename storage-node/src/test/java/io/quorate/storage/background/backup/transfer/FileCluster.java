@@ -41,7 +41,7 @@ final class FileCluster {
   final Path directory;
   final BackupStore store;
   final List<AuditEvent> audited = new CopyOnWriteArrayList<>();
-  final Transfers transfers;
+  final TransferRunner transfers;
 
   FileCluster(String id, Path directory, MasterKeySource keys, Duration idleTimeout)
       throws IOException {
@@ -51,8 +51,8 @@ final class FileCluster {
     this.transfers = node("n1", NOW_MS, idleTimeout);
   }
 
-  Transfers node(String nodeId, long nowMs, Duration idleTimeout) {
-    return new Transfers(
+  TransferRunner node(String nodeId, long nowMs, Duration idleTimeout) {
+    return new TransferRunner(
         store, nodeId, BackgroundThrottle.unlimited(), () -> nowMs, audited::add, idleTimeout);
   }
 

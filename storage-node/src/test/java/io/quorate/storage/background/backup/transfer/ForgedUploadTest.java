@@ -5,7 +5,7 @@ import static io.quorate.storage.background.backup.transfer.ForgedFile.TENANT;
 import static io.quorate.storage.background.backup.transfer.ForgedFile.bytes;
 import static io.quorate.storage.background.backup.transfer.ForgedFile.storeKey;
 import static io.quorate.storage.background.backup.transfer.ForgedFile.version;
-import static io.quorate.storage.background.backup.transfer.TransfersTest.fails;
+import static io.quorate.storage.background.backup.transfer.TransferRunnerTest.fails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
@@ -47,7 +47,7 @@ class ForgedUploadTest {
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
     MasterKeySource keys = MasterKeySource.text(MasterKeys.newKey());
-    cluster = new FileCluster("c1", directory, keys, Transfers.IDLE_TIMEOUT);
+    cluster = new FileCluster("c1", directory, keys, TransferRunner.IDLE_TIMEOUT);
   }
 
   private static byte[] kept(byte[] name) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Genuine files on their way out of one cluster and into another. */
-class TransfersTest {
+class TransferRunnerTest {
   private static final String KEY = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
   private static final Sender ACME = Sender.owner("acme", ForgedFile.TENANT);
   private static final Sender SHOP = Sender.owner("shop", 8);
@@ -44,8 +44,8 @@ class TransfersTest {
 
   @BeforeEach
   void backUp() throws IOException {
-    home = cluster("c1", MasterKeySource.text(MasterKeys.newKey()), Transfers.IDLE_TIMEOUT);
-    other = cluster("c2", MasterKeySource.text(MasterKeys.newKey()), Transfers.IDLE_TIMEOUT);
+    home = cluster("c1", MasterKeySource.text(MasterKeys.newKey()), TransferRunner.IDLE_TIMEOUT);
+    other = cluster("c2", MasterKeySource.text(MasterKeys.newKey()), TransferRunner.IDLE_TIMEOUT);
     home.put(small());
   }
 
@@ -104,7 +104,7 @@ class TransfersTest {
   /** These bytes never change. */
   @Test
   void readsFormatOne() throws IOException {
-    try (InputStream golden = TransfersTest.class.getResourceAsStream("format-1.qbackup")) {
+    try (InputStream golden = TransferRunnerTest.class.getResourceAsStream("format-1.qbackup")) {
       BackupInfo uploaded = other.upload(ADMIN, Objects.requireNonNull(golden).readAllBytes(), KEY);
 
       assertThat(keys(other, uploaded.backupId()))
@@ -114,7 +114,7 @@ class TransfersTest {
 
   @Test
   void aFileIsEncryptedEvenIfTheStoreIsNot() throws IOException {
-    FileCluster plain = cluster("c3", MasterKeySource.NONE, Transfers.IDLE_TIMEOUT);
+    FileCluster plain = cluster("c3", MasterKeySource.NONE, TransferRunner.IDLE_TIMEOUT);
     plain.put(small());
 
     fails(ErrorCode.BACKUP_KEY_UNKNOWN, () -> plain.download(ID, ""));
@@ -125,7 +125,7 @@ class TransfersTest {
 
   @Test
   void aDamagedPartFailsTheDownload() throws IOException {
-    FileCluster plain = cluster("c3", MasterKeySource.NONE, Transfers.IDLE_TIMEOUT);
+    FileCluster plain = cluster("c3", MasterKeySource.NONE, TransferRunner.IDLE_TIMEOUT);
     plain.put(small());
     for (FileCluster cluster : new FileCluster[] {home, plain}) {
       Path part = cluster.directory.resolve(ID).resolve(ForgedFile.PART);
@@ -263,16 +263,16 @@ class TransfersTest {
     String live = running.getTransferId();
 
     other.transfers.sweep("c2");
-    other.node("n2", FileCluster.NOW_MS, Transfers.IDLE_TIMEOUT).sweep("c2");
+    other.node("n2", FileCluster.NOW_MS, TransferRunner.IDLE_TIMEOUT).sweep("c2");
     assertThat(other.uploads()).containsExactlyInAnyOrder(complete, live);
 
-    other.node("n1", FileCluster.NOW_MS, Transfers.IDLE_TIMEOUT).sweep("c2");
+    other.node("n1", FileCluster.NOW_MS, TransferRunner.IDLE_TIMEOUT).sweep("c2");
     assertThat(other.uploads()).as("after a restart").containsExactly(complete);
     other.transfers.serve(running.setCancel(true).build());
 
     new AbandonedUploads("lost").mark(other.store, "upload-20270115-000000000000");
     long later = FileCluster.NOW_MS + Duration.ofDays(2).toMillis();
-    other.node("n2", later, Transfers.IDLE_TIMEOUT).sweep("c2");
+    other.node("n2", later, TransferRunner.IDLE_TIMEOUT).sweep("c2");
     assertThat(other.uploads()).as("of a node that never returns").containsExactly(complete);
   }
 

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * A node's downloads and uploads of backup files. Each runs on a thread of its own, and ends by
  * itself when its client or gateway is gone. Thread-safe.
  */
-public final class Transfers {
-  private static final Logger LOG = LoggerFactory.getLogger(Transfers.class);
+public final class TransferRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(TransferRunner.class);
 
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(90);
   static final Duration MAX_DURATION = Duration.ofHours(12);
@@ -55,7 +55,7 @@ public final class Transfers {
    *
    * @param audit writes the result of an upload to the audit log; may block
    */
-  public Transfers(
+  public TransferRunner(
       BackupStore store,
       String nodeId,
       BackgroundThrottle throttle,
