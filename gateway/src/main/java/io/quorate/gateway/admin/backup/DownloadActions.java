@@ -64,7 +64,7 @@ public record DownloadActions(BackupActions backups, NodeClient nodes, AuditTrai
 
   private Future<byte[]> send(Call<DownloadBackup> call, HttpServerRequest request) {
     if (call.request().backupKey() != null) {
-      // Whoever chooses the key can read the file.
+      // A caller that chooses the key can decrypt the file.
       Access.authorize(call.caller(), Permission.BACKUP_RESTORE);
       var unused = calls().activeTenant(call.caller());
     }

@@ -13,7 +13,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import java.util.Optional;
 
-/** Checks who has created a backup, by the catalog's record of it. One per event loop. */
+/** Checks the creator of a backup, by the catalog's record of it. One per event loop. */
 record OwnBackups(CatalogClient client) {
   /** Fails with PERMISSION_DENIED unless the caller has created the backup. */
   Future<Void> require(Principal caller, BackupInfo backup) {

@@ -6,7 +6,7 @@
  * the backups in them, and {@code archive} the changes. {@code create} writes a backup, {@code
  * replay} finds the state of a time, and {@code restore} writes it to groups, through {@code rows}.
  * {@code check} tests files, {@code survey} finds what can be restored, and {@code transfer} turns
- * a backup into one file and back. {@code transfer} turns a backup into one file, and back.
+ * a backup into one file and back.
  *
  * <p>A <i>point</i> is a group's revision together with the id of the history that it belongs to. A
  * <i>cut</i> is a set of points that all groups had at one instant. In this example, a tenant has

@@ -64,12 +64,12 @@ public final class RestorabilityMetrics {
         registry,
         "quorate_backup_damaged",
         "Backups that are damaged",
-        status -> inState(status, BackupCondition.DAMAGED));
+        status -> RestorabilityFindings.inState(status, BackupCondition.DAMAGED).size());
     count(
         registry,
         "quorate_backup_key_missing",
         "Backups whose key the nodes lack",
-        status -> inState(status, BackupCondition.KEY_MISSING));
+        status -> RestorabilityFindings.inState(status, BackupCondition.KEY_MISSING).size());
     count(
         registry,
         "quorate_backup_archive_losses",
@@ -92,10 +92,6 @@ public final class RestorabilityMetrics {
     Gauge.builder(name, () -> surveyor.status().map(value::applyAsLong).orElse(0L))
         .description(what)
         .register(registry);
-  }
-
-  private static long inState(BackupStatus status, String state) {
-    return status.backups().stream().filter(backup -> backup.state().equals(state)).count();
   }
 
   private double age(@Nullable String at) {

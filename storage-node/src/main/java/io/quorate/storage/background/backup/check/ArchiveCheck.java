@@ -63,10 +63,10 @@ public record ArchiveCheck(
     try {
       store.run(() -> read(archive, segment));
     } catch (QuorateException e) {
-      boolean lacksKey = e.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
-      if (!lacksKey && e.code() != ErrorCode.BACKUP_DAMAGED) {
+      if (!BackupStore.isUnreadable(e)) {
         throw e;
       }
+      boolean lacksKey = e.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
       String keyId = lacksKey ? store.keyIdOf(archive.directory(), segment.name()).orElse("") : "";
       // An earlier mark stays, because its time says since when the loss is known.
       if (known == null || !known.keyId().equals(keyId)) {

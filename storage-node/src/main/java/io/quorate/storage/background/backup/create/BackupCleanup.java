@@ -194,7 +194,7 @@ record BackupCleanup(
   }
 
   private static long jobId(ScheduledBackup backup) {
-    return BackupId.parse(backup.getBackupId()).map(BackupId::jobId).orElse(0L);
+    return BackupId.jobIdOf(backup.getBackupId());
   }
 
   private static ScheduledBackup scheduled(String backupId, long createdAtMs) {

@@ -31,6 +31,6 @@ final class Rotation {
   }
 
   private static long jobId(ManualBackup backup) {
-    return BackupId.parse(backup.getBackupId()).map(BackupId::jobId).orElse(0L);
+    return BackupId.jobIdOf(backup.getBackupId());
   }
 }

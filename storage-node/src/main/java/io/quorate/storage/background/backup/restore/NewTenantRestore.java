@@ -89,7 +89,7 @@ final class NewTenantRestore {
 
   /**
    * The highest revision of the source's groups. An owner's restore must not bring long revisions
-   * to another reader.group.
+   * to another group.
    */
   private long sourceRevision(BackupInfo backup) {
     List<String> groups = reader.source(backup).groups();
@@ -182,7 +182,7 @@ final class NewTenantRestore {
     }
   }
 
-  /** Adds a write for a store key from the backup, if it belongs to this reader.group. */
+  /** Adds a write for a store key from the backup, if it belongs to this group. */
   private void add(byte[] storeKey, Version version, Condition condition) {
     byte[] key = StoreKeys.keyOf(storeKey);
     Destination place = targets.place(storeKey, key).orElse(null);

@@ -66,6 +66,11 @@ public record BackupId(String name, LocalDate day, String cluster, long jobId, b
     }
   }
 
+  /** The job in a backup's id, or 0 for the name of any other directory. */
+  public static long jobIdOf(String id) {
+    return parse(id).map(BackupId::jobId).orElse(0L);
+  }
+
   public static String clusterDigits(String clusterId) {
     return clusterId.substring(0, Math.min(CLUSTER_DIGITS, clusterId.length()));
   }

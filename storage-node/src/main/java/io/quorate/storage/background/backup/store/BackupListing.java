@@ -93,7 +93,7 @@ final class BackupListing {
   }
 
   private static long jobId(BackupInfo backup) {
-    return BackupId.parse(backup.backupId()).map(BackupId::jobId).orElse(0L);
+    return BackupId.jobIdOf(backup.backupId());
   }
 
   private static Instant createdAt(BackupInfo backup) {

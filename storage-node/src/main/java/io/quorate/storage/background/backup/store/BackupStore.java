@@ -468,6 +468,12 @@ public final class BackupStore implements StoredBackups {
     return failure.code().name().startsWith("BACKUP_STORE_");
   }
 
+  /** Whether a file is damaged, or encrypted with a key that this node lacks. */
+  public static boolean isUnreadable(QuorateException failure) {
+    return failure.code() == ErrorCode.BACKUP_DAMAGED
+        || failure.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
+  }
+
   /** Runs a file operation, and maps its failures to error codes. */
   public <T> T access(UncheckedIo.Call<T> work) {
     try {

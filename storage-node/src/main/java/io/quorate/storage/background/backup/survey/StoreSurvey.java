@@ -171,7 +171,7 @@ public final class StoreSurvey {
     try {
       return surveyOnce(cluster, known, fromMs, question);
     } catch (QuorateException e) {
-      if (e.code() != ErrorCode.BACKUP_DAMAGED && e.code() != ErrorCode.BACKUP_KEY_UNKNOWN) {
+      if (!BackupStore.isUnreadable(e)) {
         throw e;
       }
       var unused =

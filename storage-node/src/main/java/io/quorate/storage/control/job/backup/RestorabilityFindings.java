@@ -113,7 +113,8 @@ public final class RestorabilityFindings {
         .toList();
   }
 
-  private static List<BackupCondition> inState(BackupStatus status, String state) {
+  /** The backups that are in this state. */
+  public static List<BackupCondition> inState(BackupStatus status, String state) {
     return status.backups().stream().filter(backup -> backup.state().equals(state)).toList();
   }
 

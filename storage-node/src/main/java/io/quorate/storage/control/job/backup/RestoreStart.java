@@ -85,7 +85,7 @@ public record RestoreStart(
     try {
       return !pointInTime(work, backup, cancelled).isArchived(untilMs, tenantId(work, backup));
     } catch (QuorateException e) {
-      if (isUnreadable(e)) {
+      if (BackupStore.isUnreadable(e)) {
         return false; // Waiting can't help, and the search for the state reports the file.
       }
       throw e;
@@ -144,7 +144,7 @@ public record RestoreStart(
       backup = store.verify(work.getBackupId(), throttle, cancelled);
     } catch (QuorateException e) {
       Optional<String> earlier =
-          isUnreadable(e) && FormatLevel.OPERATIONS.isActiveIn(view)
+          BackupStore.isUnreadable(e) && FormatLevel.OPERATIONS.isActiveIn(view)
               ? new RestoreFallback(store, archiver.ownHistory(), cancelled).find(job)
               : Optional.empty();
       result.setFallbackBackupId(earlier.orElseThrow(() -> e)).setDetail(e.detail());
@@ -269,7 +269,7 @@ public record RestoreStart(
     try {
       return target(work, backup, view, cancelled);
     } catch (QuorateException unreadable) {
-      if (!isUnreadable(unreadable) || !store.ledger().isKept()) {
+      if (!BackupStore.isUnreadable(unreadable) || !store.ledger().isKept()) {
         throw unreadable;
       }
       long fromMs = BackupTimes.stateMs(backup) - ChangeArchive.CLOCK_SLACK_MS;
@@ -282,11 +282,6 @@ public record RestoreStart(
             : gap;
       }
     }
-  }
-
-  private static boolean isUnreadable(QuorateException failure) {
-    return failure.code() == ErrorCode.BACKUP_DAMAGED
-        || failure.code() == ErrorCode.BACKUP_KEY_UNKNOWN;
   }
 
   /** The state to restore. It names no groups if it is the backup's, so no changes are applied. */

@@ -106,7 +106,7 @@ final class ForgedFile {
     return bytes.toByteArray();
   }
 
-  /** The file, with right checksums, as anybody who has this key can write it. */
+  /** The file, encrypted with this key and with valid checksums. */
   byte[] sealed(String key, boolean claimsClusterKey) throws IOException {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(content);
