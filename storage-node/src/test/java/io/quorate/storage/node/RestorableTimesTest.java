@@ -22,6 +22,7 @@ import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.archive.Segment;
 import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.background.backup.store.BackupCuts;
+import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
@@ -256,11 +257,7 @@ class RestorableTimesTest extends BackupCalls {
   @Test
   void aRestoreRecordsTheDamagedSegmentThatItMeets() throws IOException {
     BackupInfo backup = backups.get(1);
-    Path segment =
-        files.stream()
-            .filter(file -> file.getParent().toString().endsWith(".g1"))
-            .reduce((earlier, later) -> later)
-            .orElseThrow();
+    Path segment = lastSegment();
     byte[] intact = Files.readAllBytes(segment);
     try (StoreDamage damage = new StoreDamage(segment, StoreDamage.Kind.TRUNCATED, intact)) {
       Files.write(segment, Arrays.copyOf(intact, intact.length - 1));
@@ -273,6 +270,32 @@ class RestorableTimesTest extends BackupCalls {
           .matches(loss -> loss.problem().contains(damage.name()));
     }
     assertIntact();
+  }
+
+  @Test
+  void aTestFailsForADamagedSegmentThatTheLedgerCannotRecord() throws IOException {
+    Path segment = lastSegment();
+    byte[] intact = Files.readAllBytes(segment);
+    Path ledger = cluster.backups().resolve(BackupLedger.DIRECTORY);
+    Path saved = Files.move(ledger, directory.resolve("saved-ledger"));
+    // A dangling link refuses writes even for root.
+    Files.createSymbolicLink(ledger, directory.resolve("absent"));
+    try (StoreDamage damage = new StoreDamage(segment, StoreDamage.Kind.TRUNCATED, intact)) {
+      Files.write(segment, Arrays.copyOf(intact, intact.length - 1));
+
+      assertThat(tested("").getResult()).as("%s", damage).isEqualTo("backup_damaged");
+    } finally {
+      Files.delete(ledger);
+      Files.move(saved, ledger);
+    }
+    assertIntact();
+  }
+
+  private static Path lastSegment() {
+    return files.stream()
+        .filter(file -> file.getParent().toString().endsWith(".g1"))
+        .reduce((earlier, later) -> later)
+        .orElseThrow();
   }
 
   @Test

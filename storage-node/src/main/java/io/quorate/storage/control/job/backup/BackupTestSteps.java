@@ -103,11 +103,15 @@ public final class BackupTestSteps extends StepRunner<BackupStep, BackupTestStep
       for (KnownBackup backup : backups) {
         failureOf(backup.condition().backupId(), check).ifPresent(problems::add);
       }
-      var unused =
+      long unreadable =
           new ArchiveCheck(check.store(), clusterId, check.throttle(), check.cancelled())
               .run(StoreSurvey.archiveNeededFromMs(backups));
       BackupStatus status = surveyor.surveyThoroughly();
       status.archiveLosses().forEach(loss -> problems.add(loss.problem()));
+      // The status lists only losses that the ledger has recorded, and the store may refuse writes.
+      if (unreadable > 0 && status.archiveLosses().isEmpty()) {
+        problems.add(unreadable + " of the archive's files can't be read");
+      }
       if (!problems.isEmpty()) {
         String named = problems.stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
         throw ErrorCode.BACKUP_DAMAGED.error(
