@@ -51,6 +51,10 @@ class ClusterRestartTest {
   void keepsDataOverARestartOfAllNodesAndSpreadsNewLeaders() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 3)) {
       cluster.startAndAwaitReady();
+      TestCluster.eventually(
+          20_000,
+          "the leader's record of the backup keys",
+          () -> assertThat(cluster.catalog("n1").getCluster().getBackupStore().hasKeys()).isTrue());
       CatalogView catalog = cluster.catalog("n1");
       for (GroupRecord group : catalog.getGroupsList()) {
         if (!group.getGroupId().equals("meta")) {
