@@ -404,8 +404,8 @@ tests:
               runbook: docs/operating/BACKUP.md#findings
   - interval: 1m
     input_series:
-      - {series: 'quorate_backup_damaged{instance="n1"}', values: '2x20'}
-      - {series: 'quorate_backup_key_missing{instance="n1"}', values: '2x20'}
+      - {series: 'quorate_backup_damaged{instance="n1"}', values: '2x13 0x6'}
+      - {series: 'quorate_backup_key_missing{instance="n1"}', values: '2x13 0x6'}
     alert_rule_test:
       - eval_time: 15m
         alertname: QuorateBackupUnusable
@@ -416,7 +416,7 @@ tests:
               runbook: docs/operating/BACKUP.md#findings
   - interval: 1m
     input_series:
-      - {series: 'quorate_backup_archive_losses{instance="n1"}', values: '2x20'}
+      - {series: 'quorate_backup_archive_losses{instance="n1"}', values: '2x13 0x6'}
     alert_rule_test:
       - eval_time: 15m
         alertname: QuorateArchiveDamaged

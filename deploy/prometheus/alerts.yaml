@@ -226,15 +226,16 @@ groups:
         annotations:
           summary: 'The last scheduled backup of {{ $value }} tenants failed'
           runbook: docs/operating/BACKUP.md#findings
+      # The windows of these two alerts bridge an election, until the new leader of meta has read the store.
       - alert: QuorateBackupUnusable
-        expr: 'max by (cluster, namespace) (quorate_backup_damaged + quorate_backup_key_missing) > 0'
+        expr: 'max by (cluster, namespace) (max_over_time(quorate_backup_damaged[5m]) + max_over_time(quorate_backup_key_missing[5m])) > 0'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} backups are damaged, or lack their key'
           runbook: docs/operating/BACKUP.md#findings
       - alert: QuorateArchiveDamaged
-        expr: 'max by (cluster, namespace) (quorate_backup_archive_losses) > 0'
+        expr: 'max by (cluster, namespace) (max_over_time(quorate_backup_archive_losses[5m])) > 0'
         for: 0m
         labels: {severity: warning}
         annotations:

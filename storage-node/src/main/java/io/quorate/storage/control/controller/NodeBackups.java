@@ -127,7 +127,7 @@ public final class NodeBackups {
             states,
             clock::nowMs);
     this.statusRequests = new BackupStatusRequests(surveyor, feed, groups);
-    this.tests = new BackupTestSteps(store, surveyor, restores, stopping);
+    this.tests = new BackupTestSteps(store, surveyor.cache(), restores, stopping);
     RevertHolds revertHolds = new RevertHolds(() -> config.get().raft().historyMs());
     this.history = new JobHistory(new BackupHolds(), revertHolds);
     this.reverts =

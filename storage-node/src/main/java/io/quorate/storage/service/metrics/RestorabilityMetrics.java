@@ -101,7 +101,7 @@ public final class RestorabilityMetrics {
   /** Replaces the series by those of the tenants that have a usable backup. */
   public void update() {
     Optional<BackupStatus> status = surveyor.status();
-    if (status.map(BackupStatus::checkedAt).equals(last.map(BackupStatus::checkedAt))) {
+    if (status.equals(last)) {
       return;
     }
     last = status;

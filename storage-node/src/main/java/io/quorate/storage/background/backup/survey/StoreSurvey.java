@@ -110,6 +110,11 @@ public final class StoreSurvey {
         true);
   }
 
+  /** The condition of the backups and the archive's recorded losses, without any times. */
+  public BackupStatus ofDamage(SurveyedCluster cluster) {
+    return status(cluster, List.of(), backups(cluster.clusterId()), false);
+  }
+
   /**
    * The times of all tenants since their newest usable backups.
    *

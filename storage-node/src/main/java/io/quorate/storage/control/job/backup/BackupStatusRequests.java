@@ -124,7 +124,7 @@ public final class BackupStatusRequests implements Service {
     if (request.getBackupsOnly()) {
       return surveyor.survey().ofBackups(surveyor.cluster(view));
     } else if (request.getTenantId() == 0) {
-      return surveyor.current();
+      return surveyor.cache().current();
     }
     TenantRecord tenant =
         view.getTenantsList().stream()

@@ -119,7 +119,7 @@ public final class BackupTestJobs implements JobKind {
     job.getBackupTestBuilder().setDone(true);
   }
 
-  /** Tests run one after the other, so one that is queued shares the progress of the others. */
+  /** A test that is queued shares the progress of the others. */
   @Override
   public long workDone(JobRecord job, JobContext context) {
     return BackupJobs.workOfNodes(job, context);

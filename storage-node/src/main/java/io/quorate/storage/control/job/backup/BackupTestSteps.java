@@ -2,6 +2,7 @@ package io.quorate.storage.control.job.backup;
 
 import io.quorate.client.admin.BackupStatus;
 import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupTestWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -25,26 +26,29 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Runs the tests of backups at the leader of {@code meta}. Tests of single backups run one after
- * the other, beside one test of the whole store. A new leader begins a test again.
+ * Runs the tests of backups at the leader of {@code meta}. Each tenant has a queue, so its tests
+ * take one thread at most. The tests of the whole store have another, and the remaining backups
+ * share one. A new leader begins a test again.
  */
 public final class BackupTestSteps extends StepRunner<BackupStep, BackupTestSteps.Reading> {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int MAX_ATTEMPTS = 6;
   private static final int MAX_NAMED = 3;
+  private static final int THREADS = 4;
+  private static final int QUEUE_OF_STORE = -1;
 
   private final BackupStore store;
-  private final BackupSurveyor surveyor;
+  private final SurveyCache surveys;
   private final BackgroundThrottle throttle;
 
   public BackupTestSteps(
       BackupStore store,
-      BackupSurveyor surveyor,
+      SurveyCache surveys,
       BackgroundThrottle throttle,
       BooleanSupplier stopping) {
-    super("backup-tests", 2, new BackupHolds(), stopping, System::nanoTime);
+    super("backup-tests", THREADS, new BackupHolds(), stopping, System::nanoTime);
     this.store = store;
-    this.surveyor = surveyor;
+    this.surveys = surveys;
     this.throttle = throttle;
   }
 
@@ -69,7 +73,8 @@ public final class BackupTestSteps extends StepRunner<BackupStep, BackupTestStep
 
     @Override
     protected OptionalInt queue() {
-      return OptionalInt.of(job.getBackupTest().getBackupId().isEmpty() ? 1 : 0);
+      BackupTestWork work = job.getBackupTest();
+      return OptionalInt.of(work.getBackupId().isEmpty() ? QUEUE_OF_STORE : work.getTenantId());
     }
 
     @Override
@@ -92,21 +97,21 @@ public final class BackupTestSteps extends StepRunner<BackupStep, BackupTestStep
       try {
         var unused = check.run(backupId);
       } finally {
-        surveyor.noticeTest(backupId);
+        surveys.noticeTest(backupId);
       }
     }
 
     private void testAll(BackupCheck check) {
       String clusterId = view.getCluster().getClusterId();
       Set<String> problems = new LinkedHashSet<>();
-      List<KnownBackup> backups = surveyor.survey().backups(clusterId);
+      List<KnownBackup> backups = surveys.survey().backups(clusterId);
       for (KnownBackup backup : backups) {
         failureOf(backup.condition().backupId(), check).ifPresent(problems::add);
       }
       long unreadable =
           new ArchiveCheck(check.store(), clusterId, check.throttle(), check.cancelled())
               .run(StoreSurvey.archiveNeededFromMs(backups));
-      BackupStatus status = surveyor.surveyThoroughly();
+      BackupStatus status = surveys.surveyThoroughly();
       status.archiveLosses().forEach(loss -> problems.add(loss.problem()));
       // The status lists only losses that the ledger has recorded, and the store may refuse writes.
       if (unreadable > 0 && status.archiveLosses().isEmpty()) {
