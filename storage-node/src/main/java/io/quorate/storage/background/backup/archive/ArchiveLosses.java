@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup.archive;
 import io.quorate.storage.background.backup.store.BackupLedger;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -35,18 +36,35 @@ public final class ArchiveLosses {
   }
 
   /** The revision at which the file of a mark ends; 0 if its name is unknown to this version. */
-  static long endRevision(BackupLedger.Mark mark) {
-    String[] parts = mark.subject().split("\\.", 5);
-    String name = parts[parts.length - 1];
+  public static long endRevision(BackupLedger.Mark mark) {
+    String name = name(mark);
     return name.matches("\\d{1,18}")
         ? Long.parseLong(name)
-        : Segment.parse(name).map(one -> one.to().getRevision()).orElse(0L);
+        : segment(mark).map(one -> one.to().getRevision()).orElse(0L);
+  }
+
+  /** The file of a mark; empty for a missing one, of which only the end revision is known. */
+  public static Optional<Segment> segment(BackupLedger.Mark mark) {
+    return Segment.parse(name(mark));
+  }
+
+  public static String groupId(BackupLedger.Mark mark) {
+    return parts(mark)[3];
+  }
+
+  private static String name(BackupLedger.Mark mark) {
+    String[] parts = parts(mark);
+    return parts[parts.length - 1];
+  }
+
+  /** The four parts of the directory, as in archive.v2.3f9a1c.g1, and the name in it. */
+  private static String[] parts(BackupLedger.Mark mark) {
+    return mark.subject().split("\\.", 5);
   }
 
   /** Describes a mark of an archive's file, as a clause. */
   public static String describe(BackupLedger.Mark mark) {
-    // The directory has four parts, as in archive.v2.3f9a1c.g1.
-    String[] parts = mark.subject().split("\\.", 5);
+    String[] parts = parts(mark);
     String directory = String.join(".", Arrays.copyOf(parts, parts.length - 1));
     String name = parts[parts.length - 1];
     return switch (mark.state()) {

@@ -12,6 +12,8 @@ import io.quorate.storage.background.backup.store.BackupLedger.Mark;
 import io.quorate.storage.background.backup.store.BackupLedger.State;
 import io.quorate.storage.background.backup.store.BackupStore;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,6 @@ import java.util.TreeSet;
  */
 final class ArchiveInventory {
   private static final int MAX_CACHED_KEYS = 10_000;
-  private static final String REVISION = "\\d{1,18}";
 
   /** Later than any segment; the names of segments have 13 digits for a time. */
   private static final long NEVER_MS = 9_000_000_000_000L;
@@ -75,8 +76,9 @@ final class ArchiveInventory {
           store.ledger().note(subject, State.MISSING, "");
         }
       }
+      Set<Mark> pruned = pruned(store, archive.directory(), marks.values(), cluster.nowMs());
       for (Mark mark : marks.values()) {
-        if (isOutdated(mark, archive, all, cluster.nowMs())) {
+        if (pruned.contains(mark) || isBack(mark, all)) {
           store.cleanUp(() -> store.ledger().clear(mark.subject()));
         } else if (mark.state() == State.ENCRYPTED && !mark.isLoss(store.keyIds())) {
           found.add(mark.keyId());
@@ -99,12 +101,11 @@ final class ArchiveInventory {
     String directories = ChangeArchive.directories(clusterId);
     long fromMs = neededFromMs(backups);
     for (Mark mark : store.ledger().marks(directories).values()) {
-      String[] groupAndName = mark.subject().substring(directories.length()).split("\\.", 2);
-      String name = groupAndName[groupAndName.length - 1];
       boolean isUnneeded =
-          name.matches(REVISION)
-              ? Long.parseLong(name) <= savedRevision(groupAndName[0], backups, 0)
-              : Segment.parse(name).filter(segment -> segment.endMs() < fromMs).isPresent();
+          mark.state() == State.MISSING
+              ? ArchiveLosses.endRevision(mark)
+                  <= savedRevision(ArchiveLosses.groupId(mark), backups, 0)
+              : ArchiveLosses.segment(mark).filter(segment -> segment.endMs() < fromMs).isPresent();
       if (isUnneeded) {
         store.cleanUp(() -> store.ledger().clear(mark.subject()));
       }
@@ -128,16 +129,30 @@ final class ArchiveInventory {
         .orElse(Long.MAX_VALUE - 1);
   }
 
-  /** Whether a missing file is back, or a marked one must have been pruned. */
-  private static boolean isOutdated(
-      Mark mark, ChangeArchive archive, List<Segment> all, long nowMs) {
-    if (mark.atMs() < nowMs - ChangeArchive.KEPT_MS) {
-      return true;
+  /**
+   * The marks of files that were pruned for their age. The clock may be wrong, so the archive must
+   * also begin after them.
+   */
+  private static Set<Mark> pruned(
+      BackupStore store, String directory, Collection<Mark> marks, long nowMs) throws IOException {
+    Set<Mark> old = new HashSet<>(marks);
+    old.removeIf(mark -> mark.atMs() >= nowMs - ChangeArchive.KEPT_MS);
+    if (!old.isEmpty()) {
+      long firstRevision =
+          store.files().list(directory, "", ChangeArchive.MAX_LISTED).stream()
+              .flatMap(name -> Segment.parse(name).stream())
+              .mapToLong(segment -> segment.to().getRevision())
+              .min()
+              .orElse(Long.MAX_VALUE);
+      old.removeIf(mark -> ArchiveLosses.endRevision(mark) >= firstRevision);
     }
-    String name = mark.subject().substring(archive.subject("").length());
+    return old;
+  }
+
+  private static boolean isBack(Mark mark, List<Segment> all) {
+    long revision = ArchiveLosses.endRevision(mark);
     return mark.state() == State.MISSING
-        && name.matches(REVISION)
-        && all.stream().anyMatch(segment -> segment.spans(Long.parseLong(name)));
+        && all.stream().anyMatch(segment -> segment.spans(revision));
   }
 
   /** Keys change rarely, so the segments between two with the same key are not opened. */
