@@ -1,6 +1,7 @@
 package io.quorate.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
@@ -11,6 +12,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.PreviewRestoreRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.SurveyBackupsRequest;
 import io.quorate.internal.v1.TestBackupRequest;
@@ -289,6 +291,50 @@ class RestorableTimesTest extends BackupCalls {
       Files.move(saved, ledger);
     }
     assertIntact();
+  }
+
+  @Test
+  void plansForeseeAKnownGap() throws IOException {
+    BackupInfo backup = backups.get(1);
+    long savedMs = BackupTimes.stateMs(backup);
+    assertThat(planned(backup, PointInTime.LATEST).hasBackup()).isTrue();
+    Path segment = lastSegment();
+    try (StoreDamage damage =
+        new StoreDamage(segment, StoreDamage.Kind.DELETED, Files.readAllBytes(segment))) {
+      Files.delete(segment);
+      assertThat(tested("").getResult()).as("%s", damage).isEqualTo("backup_damaged");
+      PreviewRestoreRequest inPlace =
+          PreviewRestoreRequest.newBuilder()
+              .setBackupId(backup.backupId())
+              .setTenantId(tenant("default").getTenantId())
+              .setUntilMs(PointInTime.LATEST)
+              .build();
+
+      assertThat(planned(backup, savedMs).hasBackup()).isTrue();
+      // On a busy machine, a plan can run out of time.
+      for (long ms : List.of(endMs, PointInTime.LATEST)) {
+        TestCluster.eventually(
+            20_000,
+            "a rejection",
+            () -> assertThatThrownBy(() -> planned(backup, ms)).hasMessageContaining("has a gap"));
+      }
+      assertThat(cluster.callMeta(Methods.NODE_PREVIEW_RESTORE, inPlace).getFailure())
+          .contains("has a gap");
+    }
+    assertIntact();
+  }
+
+  private static JobRecord planned(BackupInfo backup, long ms) {
+    CatalogChange.Builder dryRun = CatalogChange.newBuilder();
+    dryRun
+        .getDryRunBuilder()
+        .getRestoreBackupBuilder()
+        .setBackupId(backup.backupId())
+        .setUntilMs(ms)
+        .getTenantBuilder()
+        .setName("planned")
+        .setShards(1);
+    return change(dryRun);
   }
 
   private static Path lastSegment() {

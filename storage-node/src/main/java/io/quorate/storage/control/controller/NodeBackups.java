@@ -141,6 +141,7 @@ public final class NodeBackups {
     var unused = feed.subscribe(this::follow);
     catalog.prepareBy(
         new BackupPreparation(feed, cuts, store, monitor, () -> archiver.intervalMs() > 0));
+    catalog.prepareBy((change, submit) -> previews.checkDryRun(change, clock.nowMs()));
   }
 
   private void follow(CatalogView view) {

@@ -154,11 +154,15 @@ final class ArchivedChanges {
 
   /** The error for a point that no unbroken chain leads to. */
   QuorateException unreachable() {
+    List<Segment> segments = chain.segments();
+    return unreachableAfter(
+        segments.isEmpty() ? legacy.endMs() : segments.get(segments.size() - 1).endMs());
+  }
+
+  QuorateException unreachableAfter(long endMs) {
     if (chain.isTruncated()) {
       return PointInTime.tooFar();
     }
-    List<Segment> segments = chain.segments();
-    long endMs = segments.isEmpty() ? legacy.endMs() : segments.get(segments.size() - 1).endMs();
     return ErrorCode.ARCHIVE_INCOMPLETE.error(
         (chain.isBroken() || legacy.isRecovered()
                     ? "the archive of group %s has a gap after %s, or continues another history: choose an earlier time, or a later backup"

@@ -111,6 +111,32 @@ final class ArchivedCuts {
   }
 
   /**
+   * The last time of a branch before the first cut that is not reached. No chain leads past a gap,
+   * so it is a binary search.
+   */
+  OptionalLong lastReachedMs(List<Segment> branch, CutTest isReached) throws IOException {
+    int low = 0;
+    int high = branch.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      Optional<CutSpan> probe = newest(branch.subList(0, middle), ArchivedCuts::isWhole);
+      if (probe.isEmpty() || isReached.test(probe.get().cut())) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    CutSpan last =
+        newest(branch.subList(0, high), cut -> isWhole(cut) && isReached.test(cut)).orElse(null);
+    if (last == null) {
+      return OptionalLong.empty();
+    }
+    // A cut can last until the instant of the next one, which a restore to that instant prefers.
+    return OptionalLong.of(
+        Math.min(last.untilMs(), firstAfter(last.cut().getAtMs()).orElse(Long.MAX_VALUE) - 1));
+  }
+
+  /**
    * The index after the last segment that may say something about a time. A cut is confirmed by the
    * next record, which is at most a few seconds later if the same leader writes it.
    */

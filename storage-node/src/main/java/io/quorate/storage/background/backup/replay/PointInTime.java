@@ -58,13 +58,49 @@ public record PointInTime(
     return store.access(
         () -> {
           ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
-          Optional<Cut> cut = ms == LATEST ? latest(cuts, true) : at(cuts, ms);
+          Optional<Cut> cut = cutFor(cuts, ms);
           return cut.isPresent()
               ? new Target(verified(cut.get(), ms, tenantId), true)
               : new Target(
                   verified(ClockCuts.at(store, backup, ms, isUpgraded), ms, tenantId),
                   isOfOneGroup());
         });
+  }
+
+  /** Fails as {@link #find} does for a time that the archive lacks, but verifies no changes. */
+  public void requireState(long ms, int tenantId) {
+    store.run(
+        () -> {
+          var unused = cutFor(new ArchivedCuts(store, backup, tenantId), ms);
+        });
+  }
+
+  /** Fails if a group has a gap before a time, which the archive need not have reached yet. */
+  public void requireNoGap(long ms, int tenantId) {
+    store.run(
+        () -> {
+          ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
+          Optional<ArchivedCuts.CutSpan> last =
+              cuts.newest(branch(cuts), cut -> ArchivedCuts.isWhole(cut) && cut.getAtMs() <= ms);
+          if (last.isPresent()) {
+            var unused = isReached(last.get().cut(), cuts, new ArchiveReplay(store, backup));
+          }
+        });
+  }
+
+  private Optional<Cut> cutFor(ArchivedCuts cuts, long ms) throws IOException {
+    if (ms == LATEST) {
+      return latest(cuts, true);
+    }
+    Optional<Cut> cut = at(cuts, ms);
+    if (cut.isPresent()) {
+      ArchiveReplay replay = new ArchiveReplay(store, backup);
+      List<ArchivedChanges> incomplete = replay.incomplete(cut.get());
+      if (!incomplete.isEmpty()) {
+        throw unreachable(incomplete.get(0), cuts, replay);
+      }
+    }
+    return cut;
   }
 
   /**
@@ -201,20 +237,35 @@ public record PointInTime(
   private Optional<ArchivedCuts.CutSpan> newestArchived(
       ArchivedCuts cuts, List<Segment> branch, ArchivedCuts.CutTest isWanted) throws IOException {
     ArchiveReplay replay = new ArchiveReplay(store, backup);
-    return cuts.newest(
-        branch,
-        cut -> {
-          if (!isWanted.test(cut)) {
-            return false;
-          }
-          List<ArchivedChanges> incomplete = replay.incomplete(cut);
-          for (ArchivedChanges changes : incomplete) {
-            if (changes.chain().isBroken() || changes.chain().isTruncated()) {
-              throw changes.unreachable();
-            }
-          }
-          return incomplete.isEmpty();
-        });
+    return cuts.newest(branch, cut -> isWanted.test(cut) && isReached(cut, cuts, replay));
+  }
+
+  /** Whether all groups have archived a cut. Fails if one of them never will. */
+  private boolean isReached(Cut cut, ArchivedCuts cuts, ArchiveReplay replay) throws IOException {
+    List<ArchivedChanges> incomplete = replay.incomplete(cut);
+    for (ArchivedChanges changes : incomplete) {
+      if (changes.chain().isBroken() || changes.chain().isTruncated()) {
+        throw unreachable(changes, cuts, replay);
+      }
+    }
+    return incomplete.isEmpty();
+  }
+
+  /** A gap begins with the group's first lost change, which can be long after its last file. */
+  private QuorateException unreachable(
+      ArchivedChanges changes, ArchivedCuts cuts, ArchiveReplay replay) throws IOException {
+    Optional<Cut> saved = BackupCuts.of(backup);
+    if (saved.isEmpty() || !changes.chain().isBroken()) {
+      return changes.unreachable();
+    }
+    long lastMs =
+        cuts.lastReachedMs(branch(cuts), cut -> replay.incomplete(cut).isEmpty()).orElse(0);
+    return changes.unreachableAfter(Math.max(lastMs, saved.get().getAtMs()));
+  }
+
+  private List<Segment> branch(ArchivedCuts cuts) throws IOException {
+    List<Segment> own = cuts.leadingTo(ownHistory);
+    return own.isEmpty() ? cuts.chain().newestBranch() : own;
   }
 
   /** Reads all changes up to a cut. A tenant that was purged before it ends at that time. */

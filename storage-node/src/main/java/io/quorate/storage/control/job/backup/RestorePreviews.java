@@ -2,9 +2,11 @@ package io.quorate.storage.control.job.backup;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CompareRestoreRequest;
 import io.quorate.internal.v1.PreviewRestoreRequest;
+import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
@@ -26,6 +28,7 @@ import io.quorate.storage.control.job.backup.PreviewBudgets.Budget;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.ArrayList;
@@ -58,6 +61,9 @@ public final class RestorePreviews implements Service {
 
   /** The time for a group's partial result to arrive. */
   private static final long REPLY_MS = 1_000;
+
+  /** Below the time for which a gateway waits for a dry run. */
+  private static final long DRY_RUN_MS = 1_500;
 
   private static final long RETRY_MS = 50;
 
@@ -126,6 +132,48 @@ public final class RestorePreviews implements Service {
                         incomplete(
                             "the archive has not reached that time yet; the restore would wait for it")))
         .exceptionally(failure -> explained("", failure));
+  }
+
+  /**
+   * Rejects the dry run of a restore into a new tenant or cluster if the archive lacks its time. If
+   * that can't be decided in time, the dry run gets a warning. Other changes pass.
+   */
+  public CompletionStage<CatalogChange> checkDryRun(CatalogChange change, long nowMs) {
+    RestoreBackupRequest request = change.getDryRun().getRestoreBackup();
+    if (request.getUntilMs() == 0) {
+      return CompletableFuture.completedStage(change);
+    }
+    BackupWork work =
+        BackupWork.newBuilder()
+            .setBackupId(request.getBackupId())
+            .setRestore(true)
+            .setTenant(TenantRecord.newBuilder().setShards(request.getTenant().getShards()))
+            .setSource(request.getSource())
+            .setUntilMs(request.getUntilMs())
+            .build();
+    long endMs = MonotonicClock.nowMs() + DRY_RUN_MS;
+    return CompletableFuture.runAsync(
+            () ->
+                start.requireState(
+                    work, nowMs, feed.require(), () -> MonotonicClock.nowMs() > endMs),
+            threads)
+        .orTimeout(DRY_RUN_MS, TimeUnit.MILLISECONDS)
+        .handle((checked, failure) -> failure == null ? change : unchecked(change, failure));
+  }
+
+  private static CatalogChange unchecked(CatalogChange change, Throwable failure) {
+    if (GrpcFailure.unwrap(failure) instanceof QuorateException error
+        && error.code() == ErrorCode.ARCHIVE_INCOMPLETE) {
+      throw error;
+    }
+    LOG.info("archive not checked for a restore's plan error={}", failure.toString());
+    CatalogChange.Builder warned = change.toBuilder();
+    warned
+        .getDryRunBuilder()
+        .getRestoreBackupBuilder()
+        .setWarning(
+            "the plan could not check that the archive has this time; see: quorate backup status TENANT");
+    return warned.build();
   }
 
   /** The tenant is found by its id, since a name can be used again. */

@@ -107,7 +107,7 @@ public record RestoreStart(
           work.getBackupId(),
           archiver.intervalMs() > 0 ? view.getCluster().getClusterId() : "");
     }
-    if (awaitsArchive(work, nowMs, view, () -> {}, cancelled)) {
+    if (wouldWait(work, nowMs, view, cancelled)) {
       return Optional.empty();
     }
     BackupInfo backup = store.read(work.getBackupId());
@@ -115,6 +115,26 @@ public record RestoreStart(
     GroupRestores.scope(backup, view).ifPresent(scoped::setScope);
     requireWhole(backup, work);
     return Optional.of(reaching(scoped.build(), target(work, backup, view, cancelled).cut()));
+  }
+
+  /** Fails if a restore to a time would find no state, even after waiting for the archive. */
+  void requireState(BackupWork work, long nowMs, CatalogView view, BooleanSupplier cancelled) {
+    BackupStore.throwIfCancelled(cancelled);
+    if (!wouldWait(work, nowMs, view, cancelled)) {
+      BackupInfo backup = store.read(work.getBackupId());
+      pointInTime(work, backup, cancelled).requireState(work.getUntilMs(), tenantId(work, backup));
+    }
+  }
+
+  /** Whether a job would wait for the archive. Fails if it would then meet a gap. */
+  private boolean wouldWait(
+      BackupWork work, long nowMs, CatalogView view, BooleanSupplier cancelled) {
+    if (!awaitsArchive(work, nowMs, view, () -> {}, cancelled)) {
+      return false;
+    }
+    BackupInfo backup = store.read(work.getBackupId());
+    pointInTime(work, backup, cancelled).requireNoGap(work.getUntilMs(), tenantId(work, backup));
+    return true;
   }
 
   private static BackupWork reaching(BackupWork work, Cut cut) {

@@ -242,4 +242,37 @@ class StoreSurveyTest {
         .extracting(BackupCondition::state)
         .containsExactly(BackupCondition.DAMAGED);
   }
+
+  @Test
+  void anOldMarkStaysUntilItsFileIsPruned() throws IOException {
+    var unused = backUp();
+    write(2);
+    List<String> names = store.files().list(OF_G1);
+    store.ledger().note(OF_G1 + "." + names.get(1), BackupLedger.State.DAMAGED, "changed");
+
+    cluster.nowMs += TimeUnit.DAYS.toMillis(40);
+    assertThat(status().archiveLosses()).hasSize(1);
+
+    store.files().delete(OF_G1, names.get(0));
+    store.files().delete(OF_G1, names.get(1));
+    assertThat(status().archiveLosses()).isEmpty();
+  }
+
+  @Test
+  void theErrorOfAGapNamesTheLastTimeOfTheStatus() throws IOException {
+    BackupInfo backup = store.read(backUp());
+    write(3);
+    cluster.idle(3_000);
+    write(4);
+    List<String> names = store.files().list(OF_G1);
+    store.files().delete(OF_G1, names.get(names.size() - 4));
+    String newestAt = status().tenants().get(0).newestAt();
+    PointInTime search =
+        new PointInTime(store, backup, cluster.writer("meta").archived(), () -> false);
+
+    for (long ms : List.of(cluster.nowMs, PointInTime.LATEST)) {
+      assertThatThrownBy(() -> search.find(ms, 7, true))
+          .hasMessageContaining("has a gap after " + Instant.parse(newestAt));
+    }
+  }
 }
