@@ -778,6 +778,14 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void aRestoreByStaffIdentifiesItsSource() {
+    addBackup("system", 0);
+    String restore = "{\"backup\":\"b\",\"source\":\"default\",\"into\":\"copy\"}";
+    assertThat(post("/admin/v1/restores", "admin", restore).statusCode()).isEqualTo(201);
+    assertThat(nodes.changes.get(0).getRestoreBackup().getSourceTenantId()).isEqualTo(2);
+  }
+
+  @Test
   void staffDeleteADamagedBackup() {
     addBackup("default", 16);
     nodes.failures.put(Methods.NODE_LIST_BACKUPS, ErrorCode.BACKUP_DAMAGED);

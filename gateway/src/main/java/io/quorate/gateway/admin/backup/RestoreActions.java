@@ -21,6 +21,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
@@ -92,6 +93,9 @@ public record RestoreActions(
                   ? request.source()
                   : named == null ? backup.tenants().get(0).name() : backup.tenant();
           restore.mergeFrom(RestoreRequests.newTenant(backup, source, call.caller()).build());
+          if (isStaff) {
+            restore.setSourceTenantId(ownTenantId(backup, source));
+          }
           int shards = restore.getTenant().getShards();
           if (request.shards() != null && request.shards() != shards) {
             // Other shards are spread as those of a new tenant are.
@@ -103,6 +107,18 @@ public record RestoreActions(
               .setShards(Objects.requireNonNullElse(request.shards(), shards));
           return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
         });
+  }
+
+  /** The id of a backup's tenant; 0 if another cluster may have assigned it. */
+  private int ownTenantId(BackupInfo backup, String source) {
+    if (!BackupOwners.isMadeBy(backup, backups.catalogs().current().getCluster().getClusterId())) {
+      return 0;
+    }
+    return backup.tenants().stream()
+        .filter(saved -> backup.shards() > 0 || saved.name().equals(source))
+        .mapToInt(BackupInfo.Tenant::tenantId)
+        .findFirst()
+        .orElse(0);
   }
 
   private long untilMs(@Nullable String at) {

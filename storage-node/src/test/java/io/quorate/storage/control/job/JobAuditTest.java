@@ -79,6 +79,35 @@ final class JobAuditTest {
   }
 
   @Test
+  void aRestoreByStaffIsInTheLogOfItsSource() {
+    long jobId = restoreByStaff(TENANT);
+    assertThat(results(TENANT, jobId)).containsExactly("begun");
+    cluster.run(0, 0);
+    assertOutcome(Start.RESTORE, jobId, "ok");
+  }
+
+  @Test
+  void aRestoreOfAFormerTenantIsNotInTheLogOfItsNamesake() {
+    long jobId = restoreByStaff(TENANT + 100);
+    cluster.run(0, 0);
+    assertThat(results(TENANT, jobId)).isEmpty();
+  }
+
+  private long restoreByStaff(int sourceId) {
+    CatalogChange.Builder restore = CatalogChange.newBuilder();
+    restore
+        .getRestoreBackupBuilder()
+        .setBackupId("b")
+        .setSource("acme")
+        .setSourceTenantId(sourceId)
+        .getTenantBuilder()
+        .setName("copy")
+        .setShards(1)
+        .addAllowedGroups("g3");
+    return cluster.catalog.change(restore).getJobId();
+  }
+
+  @Test
   void aJobThatAnotherChangeEnds() {
     long move = cluster.begin(Start.MOVE);
 

@@ -111,13 +111,16 @@ public final class BackupJobs implements JobKind {
     return details;
   }
 
-  /** The restore of a group or of the cluster affects each tenant whose keys it writes. */
+  /**
+   * The restore of a group or of the cluster affects each tenant whose keys it writes. One into a
+   * new tenant affects its source.
+   */
   @Override
   public Stream<Affected> furtherTenants(JobRecord job, CatalogTransaction catalog) {
     if (job.getOverwrite().hasScope()) {
       return GroupRestores.affected(job, catalog.placement());
     } else if (BackupWorkKind.of(job.getBackup()) != BackupWorkKind.CLUSTER_RESTORE) {
-      return Stream.empty();
+      return Backups.copiedTenant(job, catalog).stream();
     }
     return catalog.placement().view().getTenantsList().stream()
         .filter(tenant -> tenant.getShards() > 0 && tenant.getCreatedAtMs() <= job.getStartedAtMs())

@@ -31,9 +31,12 @@ import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
+import io.quorate.storage.control.job.AffectedTenants;
+import io.quorate.storage.control.job.AffectedTenants.Affected;
 import io.quorate.storage.control.job.Jobs;
 import io.quorate.storage.control.job.raise.LostHistory;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -234,8 +237,22 @@ final class Backups {
             .setUntilMs(request.getUntilMs())
             .setPrefix(request.getPrefix())
             .setTrial(request.getTrial())
+            .setSourceTenantId(request.getSourceTenantId())
             .build();
-    return begin(job.setBackup(work), catalog);
+    JobRecord begun = begin(job.setBackup(work), catalog);
+    copiedTenant(begun, catalog)
+        .ifPresent(source -> AffectedTenants.announce(begun, source, catalog));
+    return begun;
+  }
+
+  /** The tenant whose keys staff restore into a new one, if it exists in this cluster. */
+  static Optional<Affected> copiedTenant(JobRecord job, CatalogTransaction catalog) {
+    BackupWork work = job.getBackup();
+    return work.getSourceTenantId() == 0
+        ? Optional.empty()
+        : catalog
+            .findTenant(work.getSourceTenantId())
+            .map(source -> new Affected(source, true, Map.of("backup", work.getBackupId())));
   }
 
   /**
