@@ -246,7 +246,7 @@ export class BackupsPage extends Page {
     };
     return html`<q-backup-file
       .backup=${this.transfer.backup}
-      .mayChooseKey=${this.session.mayAdminister() || this.session.mayOwn()}
+      .mayChooseKey=${!this.transfer.backup?.group && (this.session.mayAdminister() || this.session.mayOwn())}
       @transferred=${transferred}
       @closed=${() => (this.transfer = null)}
     ></q-backup-file>`;

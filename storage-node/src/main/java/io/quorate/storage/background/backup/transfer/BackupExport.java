@@ -32,9 +32,14 @@ record BackupExport(BackupStore store, String backupId) {
    * @param callerKey empty for the cluster's backup key
    */
   void writeTo(OutputStream file, Optional<MasterKeys> callerKey) throws IOException {
-    MasterKeys keys = callerKey.or(store::keys).orElseThrow(BackupExport::withoutKey);
     store.requireIdentity();
     BackupInfo backup = store.read(backupId);
+    if (backup.group() != null && callerKey.isPresent()) {
+      throw QuorateException.invalid(
+          "a group's backup can't be downloaded with a key of your own, because that file could not"
+              + " be restored: omit the key (--key-file), or download a backup of a tenant or the cluster");
+    }
+    MasterKeys keys = callerKey.or(store::keys).orElseThrow(() -> withoutKey(backup));
     byte[] manifest = ApiJson.MAPPER.writeValueAsBytes(backup);
     Map<String, String> sums = store.sums(backupId);
     long bytes = Integer.BYTES + (long) manifest.length;
@@ -58,10 +63,11 @@ record BackupExport(BackupStore store, String backupId) {
         });
   }
 
-  private static QuorateException withoutKey() {
+  private static QuorateException withoutKey(BackupInfo backup) {
     return ErrorCode.BACKUP_KEY_UNKNOWN.error(
         "a backup file is always encrypted, and this cluster has no backup key: set"
-            + " backup.key_file on all nodes, or download with a key of your own (--key-file)");
+            + " backup.key_file on all nodes"
+            + (backup.group() == null ? ", or download with a key of your own (--key-file)" : ""));
   }
 
   private SeekableByteChannel open(BackupInfo.Part part) throws IOException {

@@ -88,7 +88,7 @@ final class FileFormat {
         cluster.filter(keys -> kind == CLUSTER_KEY && keys.keyIds().contains(keyId));
     MasterKeys keys =
         own.or(() -> caller.filter(given -> given.keyIds().contains(keyId)))
-            .orElseThrow(() -> ErrorCode.BACKUP_KEY_UNKNOWN.error(unknownKey(kind, keyId)));
+            .orElseThrow(() -> ErrorCode.BACKUP_KEY_UNKNOWN.error(unknownKey(kind, keyId, caller)));
     try {
       byte[] key = keys.open(sealName(kind), sealed);
       return new Opened(cipher(key).newDecryptingStream(body, new byte[0]), own.isPresent());
@@ -100,12 +100,16 @@ final class FileFormat {
     }
   }
 
-  private static String unknownKey(int kind, String keyId) {
+  private static String unknownKey(int kind, String keyId, Optional<MasterKeys> caller) {
+    String given =
+        caller
+            .map(keys -> "the given key is wrong (id " + String.join(", ", keys.keyIds()) + ")")
+            .orElse("no key was given");
     return kind == CLUSTER_KEY
-        ? "the file is encrypted with backup key %s, which this cluster lacks: download the backup with a key of your own (--key-file), and upload it with that key"
-            .formatted(keyId)
-        : "the file is encrypted with key %s: upload it with the key that it was downloaded with (--key-file)"
-            .formatted(keyId);
+        ? "the file is encrypted with backup key %s, which this cluster lacks, and %s: upload it with the backup key of the cluster that made it (--key-file), or with its master key if it had none. If that cluster still runs, you can instead download the backup with a key of your own"
+            .formatted(keyId, given)
+        : "the file is encrypted with key %s, and %s: upload it with the key that it was downloaded with (--key-file)"
+            .formatted(keyId, given);
   }
 
   private static String sealName(int kind) {

@@ -162,6 +162,34 @@ class TransferRunnerTest {
   }
 
   @Test
+  void anUploadTellsAWrongKeyFromAMissingOne() {
+    byte[] file = home.download(ID, KEY);
+    assertThatThrownBy(() -> other.upload(ADMIN, file, ""))
+        .hasMessageContaining("no key was given");
+    assertThatThrownBy(() -> other.upload(ADMIN, file, MasterKeys.newKey()))
+        .hasMessageContaining("the given key is wrong");
+  }
+
+  @Test
+  void theKeyOfALostClusterOpensItsFiles() throws IOException {
+    byte[] file = small().sealed(KEY, true);
+    assertThatThrownBy(() -> other.upload(ADMIN, file, ""))
+        .hasMessageContaining("the backup key of the cluster that made it");
+    assertThat(other.upload(ADMIN, file, KEY).keys()).isOne();
+  }
+
+  @Test
+  void aGroupsBackupIsDownloadedOnlyWithTheClustersKey() throws IOException {
+    ForgedFile ofGroup = small();
+    ofGroup.manifest.put("tenant", "system").put("shards", 0).put("group", "g1");
+    home.store.delete(ID);
+    home.put(ofGroup);
+
+    assertThat(home.download(ID, "")).isNotEmpty();
+    fails(ErrorCode.INVALID_ARGUMENT, () -> home.download(ID, KEY));
+  }
+
+  @Test
   void theClusterKeyOpensAFileOnlyForItsTenantAndForAdmins() throws IOException {
     byte[] file = home.download(ID, "");
 
