@@ -16,6 +16,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.AdminRequest;
+import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.AdoptBackupStore;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
@@ -35,6 +36,7 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -230,9 +232,12 @@ public final class BackupCommand extends CommandGroup {
     options.timeoutAtLeast(TIMEOUT_SECONDS);
     options.print(
         store.readOrCall(stored -> stored.verify(backup), options, new VerifyBackup(backup)),
-        intact ->
-            "%s is intact: %s keys, %s"
-                .formatted(intact.backupId(), intact.keys(), Units.bytes(intact.sizeBytes())));
+        BackupCommand::intact);
+  }
+
+  private static String intact(BackupInfo backup) {
+    return "%s is intact: %s keys, %s"
+        .formatted(backup.backupId(), backup.keys(), Units.bytes(backup.sizeBytes()));
   }
 
   @Command(
@@ -382,7 +387,26 @@ public final class BackupCommand extends CommandGroup {
             backup == null
                 ? new TryBackupStore(priority.name)
                 : new TryBackup(backup, priority.name));
-    return new JobWait(shell, admin).report(options, JobCommand.table(), job, waitOption.waits);
+    int code = new JobWait(shell, admin).report(options, JobCommand.table(), job, waitOption.waits);
+    if (waitOption.waits && code == ExitCode.OK) {
+      shell.say(counts(admin, backup));
+    }
+    return code;
+  }
+
+  /** The test has passed, so a failure to get its counts does not fail the command. */
+  private static String counts(Admin admin, @Nullable String backup) {
+    try {
+      if (backup != null) {
+        return intact(admin.call(new GetBackup(backup)));
+      }
+      return "Backups that have passed: "
+          + admin.call(new GetBackupStatus(null)).backups().stream()
+              .filter(one -> one.state().equals(BackupCondition.PASSED))
+              .count();
+    } catch (QuorateException e) {
+      return "The test has passed, but its counts are unavailable: " + e.detail();
+    }
   }
 
   @Command(

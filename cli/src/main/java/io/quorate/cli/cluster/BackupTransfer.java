@@ -1,12 +1,15 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.output.StatusLine;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.BackupTransfers;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -55,6 +58,8 @@ final class BackupTransfer {
         out -> {
           try {
             transfers.download(backup, key, out, (done, total) -> show("downloaded", done, total));
+          } catch (QuorateException e) {
+            throw withExitCode(e);
           } finally {
             line.clear();
           }
@@ -76,9 +81,19 @@ final class BackupTransfer {
               line.show("uploaded %s, the cluster checks it".formatted(Units.bytes(total)));
             }
           });
+    } catch (QuorateException e) {
+      throw withExitCode(e);
     } finally {
       line.clear();
     }
+  }
+
+  /** Damage has the exit code that it has from a test and from the status. */
+  private static RuntimeException withExitCode(QuorateException failure) {
+    return failure.code() == ErrorCode.BACKUP_DAMAGED
+        ? new CliException(
+            ExitCode.CONFLICT, failure.code().code() + ": " + failure.detail(), failure)
+        : failure;
   }
 
   private void show(String verb, long done, long total) {
