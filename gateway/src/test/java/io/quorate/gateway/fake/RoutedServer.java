@@ -6,6 +6,7 @@ import io.quorate.gateway.server.ApiRouter;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 
@@ -15,9 +16,13 @@ public final class RoutedServer {
 
   /** Serves on a port of its own, from now on. */
   public static HttpServer start(Vertx vertx, RouteModule... modules) {
+    return start(vertx, new HttpServerOptions(), modules);
+  }
+
+  public static HttpServer start(Vertx vertx, HttpServerOptions options, RouteModule... modules) {
     Handler<HttpServerRequest> router = ApiRouter.of(vertx, List.of(modules));
     return vertx
-        .createHttpServer()
+        .createHttpServer(options)
         .requestHandler(
             request -> {
               CorrelationId.of(request.response());

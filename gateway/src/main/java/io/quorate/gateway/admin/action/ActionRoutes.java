@@ -88,7 +88,7 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
     AdminRoute declared = AdminAction.of(type).route();
     serve(
         type,
-        (call, context) -> handler.apply(call),
+        (call, context) -> IdleTimeouts.suspendDuring(handler.apply(call), context.request()),
         (context, response) -> send(context, declared, response));
   }
 
