@@ -88,7 +88,7 @@ class ArchitectureTest {
           .areTopLevelClasses()
           .should()
           .haveNameMatching(
-              ".*\\.(StorageNode|StorageNodeMain|AdminResetMain|FoundWithoutMain|NodeDiscoverMain|RecoveryPrompt|\\w+Wiring|package-info)");
+              ".*\\.(StorageNode|StorageNodeMain|AdminResetMain|FoundWithoutMain|NodeDiscoverMain|StoreSummaryMain|RecoveryPrompt|\\w+Wiring|package-info)");
 
   @ArchTest
   static final ArchRule internalServicesAndPublicApiAreIndependent =

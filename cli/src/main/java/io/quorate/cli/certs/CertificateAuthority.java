@@ -2,7 +2,10 @@ package io.quorate.cli.certs;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.PrivateFiles;
-import io.quorate.cli.certs.Signer.Signed;
+import io.quorate.proto.certs.CertificateKind;
+import io.quorate.proto.certs.Pem;
+import io.quorate.proto.certs.Signer;
+import io.quorate.proto.certs.Signer.Signed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,13 +54,13 @@ public record CertificateAuthority(Path directory) {
 
   /** Creates a new signing CA; the previous ones stay trusted. */
   public void rotate() throws IOException {
-    write(Signer.authority(LIFETIME), Pem.certificates(certificateFile()));
+    write(Signer.authority(LIFETIME), PemFiles.certificates(certificateFile()));
   }
 
   /** Removes all CAs but the signing one from the bundle. */
   public void retire() throws IOException {
     PrivateFiles.publish(
-        certificateFile(), Pem.of(Pem.certificates(certificateFile()).subList(0, 1)));
+        certificateFile(), Pem.of(PemFiles.certificates(certificateFile()).subList(0, 1)));
   }
 
   private void write(Signed authority, List<X509Certificate> older) throws IOException {
@@ -106,6 +109,7 @@ public record CertificateAuthority(Path directory) {
       throw CliException.notFound(
           "there is no certificate authority in " + directory + "; see: quorate certs ca");
     }
-    return new Signed(Pem.certificates(certificateFile()).get(0), Pem.privateKey(keyFile()));
+    return new Signed(
+        PemFiles.certificates(certificateFile()).get(0), PemFiles.privateKey(keyFile()));
   }
 }

@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** An output row of {@code quorate certs show}. */
-record CertificateRow(
+public record CertificateRow(
     String file,
     String subject,
     List<String> hosts,
@@ -28,7 +28,8 @@ record CertificateRow(
         certificate.getSerialNumber().toString(16));
   }
 
-  private static List<String> hosts(X509Certificate certificate) {
+  /** The subject alternative names of a certificate. */
+  public static List<String> hosts(X509Certificate certificate) {
     List<String> hosts = new ArrayList<>();
     try {
       Collection<List<?>> names = certificate.getSubjectAlternativeNames();

@@ -5,6 +5,7 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.output.OutputOptions;
 import io.quorate.cli.output.Table;
+import io.quorate.proto.certs.CertificateKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,7 +165,7 @@ public final class CertsCommand extends CommandGroup {
       throws IOException {
     List<CertificateRow> rows = new ArrayList<>();
     for (Path file : files == null ? pemFiles(directory.path) : files) {
-      for (X509Certificate certificate : Pem.certificates(file)) {
+      for (X509Certificate certificate : PemFiles.certificates(file)) {
         rows.add(CertificateRow.of(file, certificate));
       }
     }

@@ -2,6 +2,8 @@ package io.quorate.cli.certs;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.proto.certs.Pem;
+import io.quorate.proto.certs.Signer;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ public final class KeyProofs {
     X509Certificate issuer = authority.certificate();
     try {
       X509Certificate proof =
-          Signer.named(new Signer.Signed(issuer, Pem.privateKey(keyFile)), name, LIFETIME);
+          Signer.named(new Signer.Signed(issuer, PemFiles.privateKey(keyFile)), name, LIFETIME);
       proof.verify(issuer.getPublicKey());
       return Optional.of(Pem.of(List.of(proof)));
     } catch (SignatureException | InvalidKeyException otherKey) {
@@ -43,6 +45,6 @@ public final class KeyProofs {
 
   /** Reads proofs that an authority has issued elsewhere, without any private key in their file. */
   public static String read(Path file) throws IOException {
-    return Pem.of(Pem.certificates(file));
+    return Pem.of(PemFiles.certificates(file));
   }
 }

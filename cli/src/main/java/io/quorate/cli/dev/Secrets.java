@@ -2,7 +2,7 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.cli.certs.CertificateKind;
+import io.quorate.proto.certs.CertificateKind;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.proto.secret.Passwords;
 import io.quorate.proto.secret.RandomBytes;

@@ -39,7 +39,7 @@ class CertsCommandTest {
   }
 
   private X509Certificate certificate(String name) throws IOException {
-    return Pem.certificates(directory.resolve(name + ".pem")).get(0);
+    return PemFiles.certificates(directory.resolve(name + ".pem")).get(0);
   }
 
   @Test
@@ -105,12 +105,12 @@ class CertsCommandTest {
   void aNewAuthoritySignsWhileTheOldOneIsTrusted() throws Exception {
     X509Certificate old = certificate("ca");
     assertThat(run("ca", "--rotate").code()).isZero();
-    List<X509Certificate> both = Pem.certificates(directory.resolve("ca.pem"));
+    List<X509Certificate> both = PemFiles.certificates(directory.resolve("ca.pem"));
     assertThat(both).hasSize(2).endsWith(old);
     assertThat(run("issue", "gateway", "edge").code()).isZero();
     certificate("edge").verify(both.get(0).getPublicKey());
     assertThat(run("ca", "--retire").code()).isZero();
-    assertThat(Pem.certificates(directory.resolve("ca.pem"))).containsExactly(both.get(0));
+    assertThat(PemFiles.certificates(directory.resolve("ca.pem"))).containsExactly(both.get(0));
     assertThat(run("show").out()).contains("OU=quorate,OU=gateway,CN=edge");
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.gateway.audit.SignInJournal;
 import io.quorate.gateway.auth.SessionTokens.Issued;
 import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.auth.SignIn.Credentials;
+import io.quorate.gateway.catalog.AuthorityCalls;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.DisplayNameReader;
 import io.quorate.gateway.catalog.RequestOrigin;
@@ -24,6 +25,7 @@ import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.problem.ProblemException;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.routing.DataLineage;
+import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.KeyRanges;
 import io.quorate.proto.access.Principal;
@@ -143,6 +145,11 @@ public final class AuthRoutes implements RouteModule {
    */
   public SecretSignIn secretSignIn(int idleMs) {
     return new SecretSignIn(vertx, signIn, apiKeys, idleMs);
+  }
+
+  /** Creates the route of machines, whose joins start sessions. */
+  public RouteModule machineRoute(NodeClient nodes) {
+    return new MachineRoute(new AuthorityCalls(catalogs, nodes), signIn);
   }
 
   /** A request to change a password, authenticated by the old or a one-time password. */

@@ -18,6 +18,7 @@ import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.RenewSessionRequest;
 import io.quorate.internal.v1.SetPasswordRequest;
 import io.quorate.internal.v1.StartSessionRequest;
+import io.quorate.internal.v1.TokenCreator;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.ErrorCode;
@@ -97,6 +98,16 @@ record SignIn(
                                     user.identity().tenant().getName(), user.identity().username()),
                                 StartSessionRequest.newBuilder().setExternal(user.session()))))
         .onFailure(refusal -> journal.refused(origin.actor("", ""), refusal));
+  }
+
+  /** Starts a session of the administrator with whose token a machine has just joined. */
+  Future<Session> byMachineToken(TokenCreator creator, RequestOrigin origin) {
+    return counted(
+        LoginOutcome.ACCEPTED,
+        () ->
+            start(
+                origin.actor(Principal.SYSTEM_TENANT, creator.getUsername()),
+                StartSessionRequest.newBuilder().setVerifiedHash(creator.getPasswordHash())));
   }
 
   Future<Session> byRefreshToken(String token, RequestOrigin origin) {

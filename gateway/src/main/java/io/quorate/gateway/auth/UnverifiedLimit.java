@@ -15,12 +15,21 @@ final class UnverifiedLimit {
   static final int MAX_IN_FLIGHT = 1_024;
 
   private final Map<String, Integer> byNetwork = new HashMap<>();
+  private final int maxInFlight;
   private int inFlight;
+
+  UnverifiedLimit() {
+    this(MAX_IN_FLIGHT);
+  }
+
+  UnverifiedLimit(int maxInFlight) {
+    this.maxInFlight = maxInFlight;
+  }
 
   /** Runs a verification, or fails with UNAVAILABLE, which clients retry. */
   <T> Future<T> run(String address, Supplier<Future<T>> verification) {
     String network = SignInThrottle.network(address);
-    if (byNetwork.getOrDefault(network, 0) >= MAX_IN_FLIGHT - inFlight) {
+    if (byNetwork.getOrDefault(network, 0) >= maxInFlight - inFlight) {
       return Future.failedFuture(
           ErrorCode.UNAVAILABLE.error(
               "too many sign-ins from this address are in flight; retry later"));

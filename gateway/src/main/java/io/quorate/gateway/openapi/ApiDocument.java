@@ -39,6 +39,7 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
           "auth",
           "sso",
           "switch",
+          "machine",
           "admin",
           "identity",
           "ui",

@@ -69,6 +69,7 @@ final class Modules implements GatewayModules {
     AuthRoutes auth = auth(parts, access);
     return List.of(
         auth,
+        auth.machineRoute(parts.nodes()),
         new AdminRoutes(
             parts.vertx(),
             access,

@@ -12,6 +12,7 @@ import io.quorate.client.admin.DefinitionRequests;
 import io.quorate.client.admin.EtcdRequests;
 import io.quorate.client.admin.GroupRequests;
 import io.quorate.client.admin.IssuerRequests;
+import io.quorate.client.admin.MachineRequests;
 import io.quorate.client.admin.MemberRequests;
 import io.quorate.client.admin.MoveRequests;
 import io.quorate.client.admin.RequiredPermission;
@@ -105,6 +106,7 @@ public record AdminAction<R>(
             EtcdRequests.class,
             GroupRequests.class,
             IssuerRequests.class,
+            MachineRequests.class,
             MemberRequests.class,
             MoveRequests.class,
             RevertRequests.class,

@@ -35,7 +35,9 @@ public enum Permission {
   AUDIT_MANAGE(Role.ADMIN),
   ISSUER_MANAGE(Role.ADMIN),
   /** Managing users, roles, sessions and API keys of the caller's tenant; for staff, of all. */
-  USERS_MANAGE(Role.ADMIN, Role.OWNER);
+  USERS_MANAGE(Role.ADMIN, Role.OWNER),
+  /** Creating machine tokens, which fetch all secrets of the cluster. */
+  MACHINE_MANAGE(Role.ADMIN);
 
   @SuppressWarnings("ImmutableEnumChecker") // the EnumSet is not modified after construction
   private final Set<Role> roles;

@@ -6,7 +6,6 @@ import io.vertx.core.net.PemKeyCertOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
@@ -18,8 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -131,17 +128,7 @@ record Credentials(
       if (authorities.isEmpty()) {
         throw new TlsFileException(file + " holds no certificate");
       }
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      int count = 0;
-      for (Certificate authority : authorities) {
-        store.setCertificateEntry("ca-" + count++, authority);
-      }
-      TrustManagerFactory factory =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(store);
-      TrustManager[] managers = factory.getTrustManagers();
-      return (X509ExtendedTrustManager) managers[0];
+      return TrustManagers.of(authorities);
     } catch (GeneralSecurityException | IOException e) {
       throw new TlsFileException(file + " is not a PEM file of certificates", e);
     }

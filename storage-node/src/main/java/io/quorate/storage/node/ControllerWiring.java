@@ -1,5 +1,7 @@
 package io.quorate.storage.node;
 
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
@@ -20,6 +22,7 @@ import io.quorate.storage.background.cut.CutService;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.client.CatalogFollower;
 import io.quorate.storage.cluster.client.ClusterJoin;
+import io.quorate.storage.cluster.client.LeaderCalls;
 import io.quorate.storage.cluster.client.MetaCalls;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.cluster.client.UsageReporter;
@@ -56,6 +59,7 @@ import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.service.internal.AutopilotService;
+import io.quorate.storage.service.machine.MachineService;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -246,6 +250,17 @@ final class ControllerWiring {
     process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);
     process.everySecond("learning when this copy of the cluster began", 0, backups::tickGossip);
     return backups;
+  }
+
+  MachineService newMachineService() {
+    var meta =
+        new LeaderCalls<CatalogChange, CatalogChanged>(
+            process.nodeId, peerCalls, process.feed, Methods.CATALOG_CHANGE, catalog::change);
+    return new MachineService(
+        process.authority,
+        process.feed::require,
+        change -> meta.call(CatalogKeys.GROUP, change, MachineService.LEADER_TIMEOUT_MS),
+        process.clock::nowMs);
   }
 
   private void keepTime() {

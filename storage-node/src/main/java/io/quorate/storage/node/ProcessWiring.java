@@ -19,6 +19,7 @@ import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.platform.identity.StoreLocation;
 import io.quorate.storage.platform.memory.MemoryBudget;
+import io.quorate.storage.service.machine.NodeAuthority;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.util.Optional;
@@ -49,6 +50,7 @@ final class ProcessWiring {
   final Vertx vertx;
   final Optional<LiveCredentials> tls;
   final CatalogFeed feed;
+  final NodeAuthority authority;
   final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   final ScheduledExecutorService scheduler =
       Executors.newScheduledThreadPool(2, new DefaultThreadFactory("housekeeping", true));
@@ -61,6 +63,7 @@ final class ProcessWiring {
     this.config = live.get();
     this.nodeId = config.node().id();
     this.directory = directory;
+    this.authority = new NodeAuthority(live, System.getenv());
     this.storeLocation = storeLocation;
     this.feed =
         new CatalogFeed(

@@ -120,6 +120,7 @@ final class StatusWiring {
             replicas,
             local.archives,
             findings,
+            process.authority,
             probes,
             backups,
             controller.moveDrivers,

@@ -198,6 +198,7 @@ public final class StorageNode {
         new RatesService(
             feed, replicas, new RateShares(System::nanoTime), status.tenants::reported, gateways),
         new SettingsService(process.live, feed, replicas, gateways),
+        controller.newMachineService(),
         controller.cuts,
         controller.quorums,
         controller.moves,

@@ -16,7 +16,7 @@ final class SettingsComparison {
   /** The keys that name a server, or say how it has entered the cluster. */
   private static final Pattern INDIVIDUAL =
       Pattern.compile(
-          "node\\.(id|data_dir|advertise|zone)|.*listen|.*tls\\.(certificate|private_key)|tracing\\.instance_id|(peers|founders|join|bootstrap)\\..*");
+          "nodes|node\\.(id|data_dir|advertise|zone)|.*listen|.*tls\\.(certificate|private_key)|tracing\\.instance_id|(peers|founders|join|bootstrap)\\..*");
 
   record Reported(String kind, String name, SettingsReport report) {
     static Reported gateway(SettingsReport report) {

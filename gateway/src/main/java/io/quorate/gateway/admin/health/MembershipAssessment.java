@@ -27,12 +27,28 @@ record MembershipAssessment(
   void check(boolean hasLeader) {
     List<MemberInfo> voters = members.stream().filter(member -> !member.learner()).toList();
     zones(group.getGroupId(), voters);
+    if (awaitsNodes() && group.getGroupId().equals(CatalogKeys.GROUP)) {
+      findings.warning(
+          "few_nodes",
+          CatalogKeys.GROUP,
+          "The cluster survives no failure: its data has one copy until three nodes have joined, and it has "
+              + observation.catalog().getNodesCount(),
+          "Run quorate join on another machine, with a token of: quorate machine token");
+    }
     if (!group.hasChange()) {
-      missingVoters(group.getGroupId(), voters);
+      if (!awaitsNodes()) {
+        missingVoters(group.getGroupId(), voters);
+      }
       if (hasLeader) {
         drift(group.getGroupId());
       }
     }
+  }
+
+  /** A cluster that began on one machine gets its voters when it has enough nodes. */
+  private boolean awaitsNodes() {
+    return observation.catalog().getCluster().getGrowing()
+        && observation.catalog().getNodesCount() < Memberships.LEAST_VOTERS;
   }
 
   /** Warns if a zone has at least half of the voters and a node in another could take a replica. */

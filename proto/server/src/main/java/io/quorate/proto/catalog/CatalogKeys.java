@@ -60,6 +60,8 @@ public final class CatalogKeys {
   private static final String SCHEDULED_BACKUPS = "scheduled-backup/";
 
   public static final String JOIN_TOKENS = "join-token/";
+  public static final String MACHINES = "machine/";
+  public static final String MACHINE_TOKENS = "machine-token/";
 
   /** The latest periodic cut of the data groups. It changes up to twice a second. */
   public static final String CUT = "cut";
@@ -86,6 +88,10 @@ public final class CatalogKeys {
 
   public static String node(String nodeId) {
     return NODES + nodeId;
+  }
+
+  public static String machine(String name) {
+    return MACHINES + name;
   }
 
   public static String group(String groupId) {

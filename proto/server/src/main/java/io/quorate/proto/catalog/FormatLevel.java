@@ -60,8 +60,8 @@ public enum FormatLevel {
   LONG_RUNNING(14),
 
   /**
-   * Request ids that outlast their responses, conditional changes of rights, rejoining nodes, and
-   * changes of a TTL without the value.
+   * Request ids that outlast their responses, conditional changes of rights, rejoining nodes,
+   * changes of a TTL without the value, and registered machines.
    */
   OPERATIONS(15);
 

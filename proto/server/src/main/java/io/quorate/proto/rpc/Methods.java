@@ -2,6 +2,8 @@ package io.quorate.proto.rpc;
 
 import static io.quorate.proto.grpc.Method.protobuf;
 
+import io.quorate.internal.v1.AuthorityReply;
+import io.quorate.internal.v1.AuthorityRequest;
 import io.quorate.internal.v1.AutopilotReply;
 import io.quorate.internal.v1.AutopilotRequest;
 import io.quorate.internal.v1.BackfillReply;
@@ -25,6 +27,7 @@ import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.ListSnapshotsRequest;
 import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.LookupUserRequest;
+import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MetricsReply;
@@ -52,6 +55,7 @@ import io.quorate.internal.v1.SettingsReport;
 import io.quorate.internal.v1.SettingsRequest;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
+import io.quorate.internal.v1.SignedMachineRequest;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
@@ -99,6 +103,7 @@ public final class Methods {
   private static final ServiceName CATALOG = ServiceName.create("quorate.internal.v1.Catalog");
   private static final ServiceName USAGE = ServiceName.create("quorate.internal.v1.Usage");
   private static final ServiceName RATES = ServiceName.create("quorate.internal.v1.Rates");
+  private static final ServiceName MACHINES = ServiceName.create("quorate.internal.v1.Machines");
   private static final ServiceName SETTINGS =
       ServiceName.create("quorate.internal.v1.ServerSettings");
   private static final ServiceName CUTS = ServiceName.create("quorate.internal.v1.Cuts");
@@ -138,6 +143,10 @@ public final class Methods {
   public static final Method<TrafficRequest, TrafficReply> RATES_TRAFFIC =
       protobuf(RATES, "Traffic", TrafficRequest.parser(), TrafficReply.parser());
 
+  public static final Method<SignedMachineRequest, MachineReply> MACHINES_CALL =
+      protobuf(MACHINES, "Call", SignedMachineRequest.parser(), MachineReply.parser());
+  public static final Method<AuthorityRequest, AuthorityReply> MACHINES_AUTHORITY =
+      protobuf(MACHINES, "Authority", AuthorityRequest.parser(), AuthorityReply.parser());
   public static final Method<SettingsRequest, SettingsReport> SETTINGS_OF_NODE =
       protobuf(SETTINGS, "OfNode", SettingsRequest.parser(), SettingsReport.parser());
   public static final Method<SettingsRequest, GatewayReports> SETTINGS_OF_GATEWAYS =

@@ -135,7 +135,7 @@ public record Setting(
   }
 
   /** The key without its list suffix, as used for lookups. */
-  String name() {
+  public String name() {
     return isList() ? key.substring(0, key.length() - 2) : key;
   }
 

@@ -14,6 +14,7 @@ import io.quorate.storage.control.admin.access.IdentityChanges;
 import io.quorate.storage.control.admin.access.Issuers;
 import io.quorate.storage.control.admin.access.RoleChanges;
 import io.quorate.storage.control.admin.access.SigningKeyRotation;
+import io.quorate.storage.control.admin.machine.MachineChanges;
 import io.quorate.storage.control.admin.tenant.BackupSchedules;
 import io.quorate.storage.control.admin.tenant.TenantCreation;
 import io.quorate.storage.control.admin.tenant.TenantLifecycle;
@@ -136,6 +137,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case SCHEDULE_BACKUPS -> BackupSchedules.schedule(change, answer, catalog);
       case CREATE_JOIN_TOKEN ->
           answer.setJoinToken(NodeChanges.token(change.getCreateJoinToken(), catalog));
+      case MACHINE -> answer.setMachine(MachineChanges.apply(change.getMachine(), catalog));
       case JOIN -> answer.setNode(NodeChanges.join(change.getJoin(), catalog));
       case UPDATE_NODE -> answer.setNode(NodeChanges.update(change.getUpdateNode(), catalog));
       case REMOVE_NODE ->

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Turns an observation into the next action and its reason. Repairs come before balancing. It only
- * ever replaces one replica by another, so a group keeps its number of voters, and it never gives
- * up a lost quorum.
+ * Turns an observation into the next action and its reason. Repairs come before balancing. After
+ * the {@link InitialGrowth}, it only ever replaces one replica by another, so a group keeps its
+ * number of voters, and it never gives up a lost quorum.
  *
  * @param replaceAfterMs how long a replica must have been down before it is replaced
  * @param balanceAfterMs how long the cluster must be stable before replicas are relocated for
@@ -104,7 +104,9 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
       repair.filter(any -> reasons.size() < MAX_NAMED).map(Verdict::reason).ifPresent(reasons::add);
     }
     if (dead == 0 || reasons.isEmpty()) {
-      Verdict balance = balance(view, observed, layout);
+      Verdict balance =
+          InitialGrowth.next(view, observed, layout)
+              .orElseGet(() -> balance(view, observed, layout));
       if (balance.change().isPresent()) {
         return balance;
       }

@@ -12,6 +12,7 @@ import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.MembershipJob;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,7 +39,7 @@ public final class Forecast {
           new Autopilot(0, 0, capacity).next(forecast.view.build(), forecast.observed.build());
       ChangeMembersRequest job =
           verdict.change().orElse(CatalogChange.getDefaultInstance()).getChangeMembers();
-      if (job.getStepsCount() == 0) {
+      if (job.getStepsCount() == 0 || job.getKind().equals(MembershipJob.VOTERS)) {
         return new AutopilotPlan(
             forecast.relocations,
             verdict.change().map(Forecast::text).orElse("") + verdict.reason());
@@ -61,6 +62,9 @@ public final class Forecast {
     if (change.hasMoveTenant()) {
       return "shards %s-%s of %s would move to %s, because "
           .formatted(move.getFirstShard(), move.getLastShard(), move.getTenant(), move.getTarget());
+    }
+    if (change.hasChangeMembers()) {
+      return "each group would get three voters, because ";
     }
     return change.hasCreateGroup() ? "a group would be added, because " : "";
   }

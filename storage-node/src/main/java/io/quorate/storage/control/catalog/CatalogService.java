@@ -147,7 +147,8 @@ public final class CatalogService implements Service {
     return changes.submitDespiteHold(meta, request.setActor(CLUSTER_ACTOR).build());
   }
 
-  private CompletionStage<CatalogChanged> change(CatalogChange request) {
+  /** Decides a change if this node leads {@code meta}. */
+  public CompletionStage<CatalogChanged> change(CatalogChange request) {
     return atLeader(leaders(), meta -> submit(meta, request));
   }
 

@@ -3,6 +3,7 @@ package io.quorate.storage.platform.config;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.NodeSource;
+import io.quorate.proto.machine.MachineNames;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.settings.Reloadable;
 import io.quorate.proto.settings.Secret;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param join how this node joins an existing cluster
  * @param tls if set, the port requires a client certificate signed by the CA
  * @param plaintext whether connections to other machines are allowed without TLS
+ * @param authority present if this node issues certificates
  * @param settings the effective settings by key, for display
  */
 public record NodeConfig(
@@ -42,10 +43,9 @@ public record NodeConfig(
     BackupConfig backup,
     Integrity integrity,
     Controller controller,
+    Optional<AuthorityConfig> authority,
     Map<String, String> settings)
     implements Reloadable<NodeConfig> {
-
-  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
   /**
    * The cluster that the node belongs to.
@@ -231,6 +231,7 @@ public record NodeConfig(
             next.integrity.repairsPerDay,
             integrity.erasureDeadlineMs),
         next.controller,
+        next.authority,
         shown);
   }
 
@@ -292,7 +293,7 @@ public record NodeConfig(
   }
 
   private static void requireName(String key, String value) {
-    if (!NAME.matcher(value).matches()) {
+    if (!MachineNames.isName(value)) {
       throw new ConfigException(
           "%s is \"%s\"; it must be 1 to 32 lower-case letters, digits and dashes, a letter first"
               .formatted(key, value));

@@ -170,6 +170,18 @@ public final class NodeConfigFile {
               .means("Scheduled backups start while fewer backups and restores than this run")
               .reloadable(),
           Setting.text(
+                  "authority.key_file",
+                  "PEM file with the key of an authority in `tls.ca`, with which the node issues certificates to machines. Read again when it changes")
+              .reloadable(),
+          Setting.number(
+                  "authority.certificate_lifetime_ms", 90 * 86_400_000L, 60_000, 365 * 86_400_000L)
+              .means("Lifetime of these certificates, which machines renew after a third of it")
+              .reloadable(),
+          Setting.text(
+                  "authority.gateway_hosts[]",
+                  "Further names and addresses in all gateways' certificates, such as a load balancer's")
+              .reloadable(),
+          Setting.text(
               "tls.ca",
               "PEM file that certificates of gateways and other nodes are verified with. Read again"
                   + " when it changes"));
@@ -272,6 +284,7 @@ public final class NodeConfigFile {
             settings.number("autopilot.balance_after_ms"),
             settings.number("autopilot.group_bytes"),
             settings.number("autopilot.group_operations_per_second")),
+        AuthorityConfig.read(settings, SETTINGS),
         settings.inForce());
   }
 

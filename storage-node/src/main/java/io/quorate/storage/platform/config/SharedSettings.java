@@ -3,6 +3,7 @@ package io.quorate.storage.platform.config;
 import io.quorate.proto.secret.MasterKeySource;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The settings that all nodes must agree on, because whichever node leads a group applies its own,
@@ -11,6 +12,9 @@ import java.util.TreeMap;
  * may reach one store in different ways.
  */
 public final class SharedSettings {
+  public static final String STORE = "backup store";
+  public static final String BACKUP_KEY = "backup key";
+  public static final String MASTER_KEY = "master key";
   public static final String REPLACE_AFTER = "autopilot.replace_after_ms";
   public static final String BALANCE_AFTER = "autopilot.balance_after_ms";
   public static final String GROUP_BYTES = "autopilot.group_bytes";
@@ -24,15 +28,24 @@ public final class SharedSettings {
   public static Map<String, String> of(NodeConfig config) {
     BackupConfig backup = config.backup();
     Map<String, String> settings = new TreeMap<>();
-    settings.put("backup store", store(backup));
-    settings.put("backup key", fingerprint(backup.keys()));
-    settings.put("master key", fingerprint(config.cluster().masterKeys()));
+    settings.put(STORE, store(backup));
+    settings.put(BACKUP_KEY, fingerprint(backup.keys()));
+    settings.put(MASTER_KEY, fingerprint(config.cluster().masterKeys()));
     settings.put("backup.archive_interval_ms", Long.toString(backup.archiveMs()));
     settings.put("backup.owner_restores", Integer.toString(backup.ownerRestores()));
     settings.put("raft.election_timeout_ms", Integer.toString(config.raft().electionTimeoutMs()));
     settings.put("raft.history_ms", Long.toString(config.raft().historyMs()));
     settings.put("raft.history_bytes", Long.toString(config.raft().historyBytes()));
     ofAutopilot(config).forEach((name, value) -> settings.put(name, Long.toString(value)));
+    config
+        .authority()
+        .ifPresent(
+            authority -> {
+              settings.put(
+                  "authority.certificate_lifetime_ms", Long.toString(authority.lifetimeMs()));
+              settings.put(
+                  "authority.gateway_hosts", new TreeSet<>(authority.gatewayHosts()).toString());
+            });
     return settings;
   }
 

@@ -1,9 +1,11 @@
 package io.quorate.storage.service.status;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.DuplicateProcess;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.link.LinkMonitor;
@@ -26,6 +28,7 @@ import io.quorate.storage.data.snapshot.SnapshotArchive;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
 import io.quorate.storage.platform.finding.Findings;
+import io.quorate.storage.service.machine.NodeAuthority;
 import io.vertx.grpc.server.GrpcServer;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -39,6 +42,7 @@ public record StatusService(
     Replicas replicas,
     SnapshotArchives archives,
     NodeFindings findings,
+    NodeAuthority authority,
     ReadProbes probes,
     NodeBackups backups,
     MoveDrivers moves,
@@ -124,6 +128,13 @@ public record StatusService(
               "A reload has rejected the configuration file: " + live.rejection(),
               "Correct the file, and run quorate cluster reload. The node keeps its current settings, but may not start with this file."));
     }
+    authority
+        .finding(
+            replicas
+                .led(CatalogKeys.GROUP)
+                .flatMap(meta -> findings.feed().current())
+                .map(CatalogView::getCluster))
+        .ifPresent(status::addFindings);
     ClockFinding.of(clock).ifPresent(status::addFindings);
     eraser.finding().ifPresent(status::addFindings);
     backups.addTo(status, request);

@@ -41,11 +41,16 @@ final class OpenApiIT {
    * Those that want a spare node, or a broken cluster: see {@code MembersIT} and {@code
    * OperatorTasksIT}; or a backup: see {@code BackupGuideIT}; or a history that no example has
    * compacted: see {@code RevertIT}; or an identity provider: see {@code SingleSignOnIT}; or a
-   * group that other tests don't share: see {@code GroupBackupIT}.
+   * group that other tests don't share: see {@code GroupBackupIT}; or an authority: see {@code
+   * MachinesIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
           "addMember",
+          "callAsMachine",
+          "createMachineToken",
+          "revokeMachineToken",
+          "removeMachine",
           "promoteMember",
           "replaceMember",
           "drainNode",

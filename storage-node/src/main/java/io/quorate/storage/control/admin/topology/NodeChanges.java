@@ -21,6 +21,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Use;
+import io.quorate.proto.machine.MachineNames;
 import io.quorate.proto.secret.RandomBytes;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 /**
  * Nodes join the cluster with a token that an operator created, and leave it when they have no
@@ -41,12 +41,15 @@ public final class NodeChanges {
   private static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(7);
   private static final int TOKEN_BYTES = 24;
 
-  private static final Pattern NODE_ID = Pattern.compile("[a-z][a-z0-9-]{0,31}");
-
   private NodeChanges() {}
 
   public static JoinToken token(CreateJoinTokenRequest request, CatalogTransaction catalog) {
     catalog.describe("join_token.create", "join-token");
+    return newToken(request, catalog);
+  }
+
+  /** Creates a join token as a part of another change. */
+  public static JoinToken newToken(CreateJoinTokenRequest request, CatalogTransaction catalog) {
     long ttlMs = request.getTtlMs() == 0 ? DEFAULT_TTL_MS : request.getTtlMs();
     checkArgument(
         ttlMs >= 1_000 && ttlMs <= MAX_TTL_MS,
@@ -129,7 +132,7 @@ public final class NodeChanges {
 
   /** Validates a node's record, which all other nodes must be able to parse. */
   private static void requireValid(NodeRecord node) {
-    if (!NODE_ID.matcher(node.getNodeId()).matches() || node.getIncarnation().isEmpty()) {
+    if (!MachineNames.isName(node.getNodeId()) || node.getIncarnation().isEmpty()) {
       throw invalid("invalid node id or incarnation");
     }
     try {
@@ -195,6 +198,10 @@ public final class NodeChanges {
     }
     catalog.claims().require(Claim.node(Use.NODE_REMOVAL, nodeId));
     catalog.delete(CatalogKeys.node(nodeId));
+    if (catalog.getBytes(CatalogKeys.machine(nodeId)).isPresent()) {
+      catalog.detail("machine", "removed");
+      catalog.delete(CatalogKeys.machine(nodeId));
+    }
     return node;
   }
 

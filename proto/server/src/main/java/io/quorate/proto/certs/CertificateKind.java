@@ -1,4 +1,4 @@
-package io.quorate.cli.certs;
+package io.quorate.proto.certs;
 
 import io.quorate.proto.tls.ClusterCertificate;
 import java.util.Locale;
@@ -15,7 +15,7 @@ public enum CertificateKind {
   CLIENT;
 
   /** Only servers get host names, so that a client can't impersonate a server. */
-  boolean isServer() {
+  public boolean isServer() {
     return this != CLIENT;
   }
 

@@ -1,5 +1,6 @@
-package io.quorate.cli.certs;
+package io.quorate.proto.certs;
 
+import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.secret.RandomBytes;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -7,13 +8,13 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.EdECKey;
-import java.security.interfaces.RSAKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -31,7 +32,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** Generates keys (ECDSA, P-256) and signs X.509 certificates for them. */
-final class Signer {
+public final class Signer {
   /** Certificates are backdated by this much to tolerate clock skew. */
   private static final Duration CLOCK_DIFFERENCE = Duration.ofHours(1);
 
@@ -40,19 +41,37 @@ final class Signer {
   private Signer() {}
 
   /** A certificate with its key. */
-  record Signed(X509Certificate certificate, PrivateKey key) {}
+  public record Signed(X509Certificate certificate, PrivateKey key) {}
+
+  /** The period in which a certificate is valid. */
+  public record Validity(Instant from, Instant until) {
+    /**
+     * A short lifetime is backdated less, since renewals and warnings go by the share that is left.
+     */
+    public static Validity of(Instant now, Duration lifetime) {
+      return new Validity(
+          now.minus(Collections.min(List.of(CLOCK_DIFFERENCE, lifetime.dividedBy(20)))),
+          now.plus(lifetime));
+    }
+  }
+
+  private static Validity fromNow(Duration lifetime) {
+    Instant now = Instant.now();
+    return new Validity(now.minus(CLOCK_DIFFERENCE), now.plus(lifetime));
+  }
 
   /** Creates a self-signed CA. Its name has a random suffix, to distinguish it from other CAs. */
-  static Signed authority(Duration lifetime) {
+  public static Signed authority(Duration lifetime) {
     X500Name name = new X500Name("CN=Quorate authority " + RandomBytes.hex(4) + ",OU=authority");
     try {
       KeyPair keys = newKeys();
-      JcaX509v3CertificateBuilder builder = builder(name, name, keys, lifetime);
+      JcaX509v3CertificateBuilder builder =
+          builder(name, name, keys.getPublic(), fromNow(lifetime));
       builder
           .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
           .addExtension(
               Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-      return sign(builder, keys, keys.getPrivate());
+      return new Signed(sign(builder, keys.getPrivate()), keys.getPrivate());
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
       throw new IllegalStateException("this JDK can't sign", e);
     }
@@ -63,21 +82,34 @@ final class Signer {
    *
    * @param hosts the subject alternative names: a server's DNS names and IP addresses
    */
-  static Signed leaf(
+  public static Signed leaf(
       Signed authority,
       CertificateKind holder,
       String name,
       List<GeneralName> hosts,
       Duration lifetime) {
+    KeyPair keys = newKeys();
+    return new Signed(
+        certify(authority, holder, name, hosts, keys.getPublic(), fromNow(lifetime)),
+        keys.getPrivate());
+  }
+
+  /** Issues a leaf certificate for a key that was generated elsewhere. */
+  static X509Certificate certify(
+      Signed authority,
+      CertificateKind holder,
+      String name,
+      List<GeneralName> hosts,
+      PublicKey key,
+      Validity validity) {
     X509Certificate issuer = authority.certificate();
     try {
-      KeyPair keys = newKeys();
       JcaX509v3CertificateBuilder builder =
           builder(
               X500Name.getInstance(issuer.getSubjectX500Principal().getEncoded()),
               new X500Name(holder.subject(name)),
-              keys,
-              lifetime);
+              key,
+              validity);
       builder
           .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
           .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
@@ -100,62 +132,59 @@ final class Signer {
             false,
             new GeneralNames(hosts.toArray(GeneralName[]::new)));
       }
-      return sign(builder, keys, authority.key());
+      return sign(builder, authority.key());
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
       throw new IllegalStateException("this JDK can't sign", e);
     }
   }
 
   private static JcaX509v3CertificateBuilder builder(
-      X500Name issuer, X500Name subject, KeyPair keys, Duration lifetime)
+      X500Name issuer, X500Name subject, PublicKey key, Validity validity)
       throws IOException, GeneralSecurityException {
-    Instant now = Instant.now();
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(127, RANDOM).add(BigInteger.ONE),
-            Date.from(now.minus(CLOCK_DIFFERENCE)),
-            Date.from(now.plus(lifetime)),
+            Date.from(validity.from()),
+            Date.from(validity.until()),
             subject,
-            keys.getPublic());
+            key);
     builder.addExtension(
         Extension.subjectKeyIdentifier,
         false,
-        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
+        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
     return builder;
   }
 
-  private static Signed sign(JcaX509v3CertificateBuilder builder, KeyPair keys, PrivateKey by)
+  private static X509Certificate sign(JcaX509v3CertificateBuilder builder, PrivateKey by)
       throws GeneralSecurityException, OperatorCreationException {
-    return new Signed(
-        new JcaX509CertificateConverter()
-            .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm(by)).build(by))),
-        keys.getPrivate());
-  }
-
-  private static String algorithm(PrivateKey key) {
-    if (key instanceof EdECKey edwards) {
-      return edwards.getParams().getName();
-    }
-    return key instanceof RSAKey ? "SHA256withRSA" : "SHA256withECDSA";
+    return new JcaX509CertificateConverter()
+        .getCertificate(
+            builder.build(new JcaContentSignerBuilder(MachineSignatures.algorithm(by)).build(by)));
   }
 
   /** Issues a certificate that has only a common name, and discards its key. */
-  static X509Certificate named(Signed authority, String name, Duration lifetime)
+  public static X509Certificate named(Signed authority, String name, Duration lifetime)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     KeyPair keys = newKeys();
     X500Name issuer =
         X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
     return sign(
-            builder(issuer, new X500Name(CertificateKind.CLIENT.subject(name)), keys, lifetime),
-            keys,
-            authority.key())
-        .certificate();
+        builder(
+            issuer,
+            new X500Name(CertificateKind.CLIENT.subject(name)),
+            keys.getPublic(),
+            fromNow(lifetime)),
+        authority.key());
   }
 
-  private static KeyPair newKeys() throws GeneralSecurityException {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-    generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
-    return generator.generateKeyPair();
+  public static KeyPair newKeys() {
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
+      return generator.generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has P-256", e);
+    }
   }
 }

@@ -1,0 +1,50 @@
+package io.quorate.client.admin;
+
+import io.quorate.proto.auth.Permission;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Requests about the machines that get their certificates from the cluster, and their tokens. */
+public interface MachineRequests {
+  @RequiredPermission(Permission.MACHINE_MANAGE)
+  @AdminRoute(
+      value = "POST /admin/v1/machine-tokens",
+      summary = "Create a token with which one machine joins",
+      description =
+          "The token gives full control of the cluster until it is used. 409 if the cluster was installed by hand, and has not opted in.",
+      status = 201)
+  record CreateMachineToken(
+      @Schema(
+              value = "The machine's servers; absent: both, or those of the replaced machine",
+              values = {"both", "node", "gateway"})
+          @Nullable String role,
+      @Schema("The machine whose name and place it takes") @Nullable String replaces,
+      @Schema(value = "At most 7d; absent: 1h", minimum = 1, format = Schema.TIME_SPAN)
+          @Nullable String ttl)
+      implements AdminRequest<MachineTokenInfo> {}
+
+  @RequiredPermission(Permission.MACHINE_MANAGE)
+  @AdminRoute(value = "GET /admin/v1/machine-tokens", summary = "List the recent machine tokens")
+  record ListMachineTokens() implements AdminRequest<List<MachineTokenInfo>> {}
+
+  @RequiredPermission(Permission.MACHINE_MANAGE)
+  @AdminRoute(
+      value = "DELETE /admin/v1/machine-tokens/{id}",
+      summary = "Revoke a machine token",
+      description = "A machine that has joined with it stays.")
+  record RevokeMachineToken(@Schema(example = "0123456789ab") String id)
+      implements AdminRequest<MachineTokenInfo> {}
+
+  @AdminRoute(
+      value = "GET /admin/v1/machines",
+      summary = "List the machines whose certificates the cluster renews")
+  record ListMachines() implements AdminRequest<List<MachineInfo>> {}
+
+  @RequiredPermission(Permission.MACHINE_MANAGE)
+  @AdminRoute(
+      value = "DELETE /admin/v1/machines/{machine}",
+      summary = "Stop renewing a machine's certificates",
+      description = "Its current certificates stay valid until they expire.")
+  record RemoveMachine(@Schema(example = "h1") String machine)
+      implements AdminRequest<MachineInfo> {}
+}

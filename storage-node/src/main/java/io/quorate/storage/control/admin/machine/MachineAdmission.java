@@ -1,0 +1,205 @@
+package io.quorate.storage.control.admin.machine;
+
+import static io.quorate.storage.control.admin.transaction.AdminErrors.checkArgument;
+import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
+
+import io.quorate.internal.v1.CreateJoinTokenRequest;
+import io.quorate.internal.v1.MachineChanged;
+import io.quorate.internal.v1.MachineRecord;
+import io.quorate.internal.v1.MachineRequest;
+import io.quorate.internal.v1.MachineTokenRecord;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.machine.MachineNames;
+import io.quorate.proto.machine.MachineTokens;
+import io.quorate.storage.control.admin.topology.NodeChanges;
+import io.quorate.storage.control.admin.transaction.AdminErrors;
+import io.quorate.storage.control.admin.transaction.AuditLog;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
+import java.util.Optional;
+
+/**
+ * Decides a machine's request, whose signatures a node has verified. Anyone can send one, so it
+ * causes no write, not even an audit line, until its token or its key is found. Pure.
+ *
+ * @param lifetimeMs of the certificates that the node issues afterwards
+ */
+record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransaction catalog) {
+  private static final int MAX_HOSTS = 32;
+
+  void decide(MachineChanged.Builder result) {
+    checkName();
+    switch (request.getAction()) {
+      case CHECK -> {
+        var unused = admit();
+        audit(AuditLog.NO_LINE);
+      }
+      case JOIN -> {
+        new MachineTokenRules(catalog).use(admit(), claimed()).ifPresent(result::setCreator);
+        register(result);
+      }
+      case REGISTER_FIRST -> {
+        admitFirst();
+        register(result);
+      }
+      case STATUS -> result.setMachine(authenticate(AuditLog.NO_LINE));
+      case RENEW -> result.setMachine(certified(authenticate("machine.renew").toBuilder()));
+      case EXPORT -> requireNode(authenticate("recovery_file.create"));
+      case CONFIRM_EXPORT -> {
+        requireNode(authenticate(AuditLog.NO_LINE));
+        catalog.put(
+            CatalogKeys.CLUSTER,
+            catalog.cluster().toBuilder()
+                .setRecoveryFingerprint(request.getRecoveryFingerprint())
+                .build());
+      }
+      case UNRECOGNIZED -> throw AdminErrors.unknownChange();
+    }
+  }
+
+  private void checkName() {
+    audit(AuditLog.NO_LINE);
+    FormatLevels.require(FormatLevel.OPERATIONS, "registering machines", catalog);
+    checkArgument(MachineNames.isName(claimed().getName()), "invalid name of a machine");
+  }
+
+  private MachineRecord claimed() {
+    return request.getMachine();
+  }
+
+  private Optional<MachineRecord> ofSameName() {
+    return catalog.get(CatalogKeys.machine(claimed().getName()), MachineRecord.parser());
+  }
+
+  private Optional<MachineRecord> registered() {
+    return ofSameName().filter(known -> known.getPublicKey().equals(claimed().getPublicKey()));
+  }
+
+  private void audit(String action) {
+    catalog.describe(action, "machine/" + claimed().getName());
+  }
+
+  private void actAsMachine() {
+    catalog
+        .audit()
+        .getActorBuilder()
+        .setTenant(Principal.SYSTEM_TENANT)
+        .setSubject("machine/" + claimed().getName());
+  }
+
+  private MachineRecord authenticate(String action) {
+    MachineRecord machine =
+        registered()
+            .orElseThrow(
+                () ->
+                    ErrorCode.PERMISSION_DENIED.error(
+                        "this machine is not registered, so it gets no certificates: it was removed or replaced. To keep it, run quorate join with a new token"));
+    audit(action);
+    actAsMachine();
+    return machine;
+  }
+
+  private static void requireNode(MachineRecord machine) {
+    if (machine.getNodeAddress().isEmpty()) {
+      throw ErrorCode.PERMISSION_DENIED.error(
+          "only a machine with a storage node can save a recovery file");
+    }
+  }
+
+  private MachineTokenRecord admit() {
+    MachineTokenRules tokens = new MachineTokenRules(catalog);
+    MachineTokenRecord token = tokens.find(request.getTokenSecret());
+    audit("machine.join");
+    catalog.detail("token", MachineTokens.id(token.getDigest()));
+    catalog.detail("token_creator", token.getCreator());
+    tokens.requireUsable(token, claimed(), registered().isPresent());
+    boolean ownsName = registered().isPresent() || !token.getGrant().getReplaces().isEmpty();
+    boolean hasNode = catalog.getBytes(CatalogKeys.node(claimed().getName())).isPresent();
+    if (!ownsName && (ofSameName().isPresent() || (hasNode && !request.getAdopts()))) {
+      throw ErrorCode.NODE_EXISTS.error(
+          "the cluster already has a machine %s: choose another --name, or take its place with a token of: quorate machine token --replace %1$s"
+              .formatted(claimed().getName()));
+    }
+    if (ofSameName().isEmpty()
+        && catalog.names(CatalogKeys.MACHINES, MachineChanges.MAX_MACHINES).size()
+            >= MachineChanges.MAX_MACHINES) {
+      throw conflict(
+          "the cluster has "
+              + MachineChanges.MAX_MACHINES
+              + " machines; remove those that no longer exist");
+    }
+    checkAddresses();
+    return token;
+  }
+
+  private void admitFirst() {
+    audit("machine.join");
+    if (registered().isEmpty()) {
+      if (!catalog.names(CatalogKeys.MACHINES, 1).isEmpty()) {
+        throw conflict(
+            "the cluster has its first machine already; run quorate join --adopt with a token of: quorate machine token");
+      }
+      if (!request.getAdopts()) {
+        catalog.put(CatalogKeys.CLUSTER, catalog.cluster().toBuilder().setGrowing(true).build());
+      }
+    }
+    checkAddresses();
+  }
+
+  private void checkAddresses() {
+    checkArgument(
+        claimed().getHostsCount() <= MAX_HOSTS
+            && claimed().getHostsList().stream().allMatch(MachineNames::isHost),
+        "a machine can have " + MAX_HOSTS + " further hosts, each a DNS name or an IP address");
+    checkAddress(claimed().getNodeAddress());
+    checkAddress(claimed().getGatewayAddress());
+    for (NodeRecord node : catalog.nodes()) {
+      boolean hasName = node.getNodeId().equals(claimed().getName());
+      boolean hasAddress = node.getAddress().equals(claimed().getNodeAddress());
+      if (hasAddress && !hasName) {
+        throw ErrorCode.ADDRESS_IN_USE.error(
+            "node %s already has the address %s: take its place with a token of: quorate machine token --replace %1$s"
+                .formatted(node.getNodeId(), node.getAddress()));
+      }
+      if (hasName && !hasAddress) {
+        throw conflict(
+            "node %s has the address %s: give this machine that address, or let it join under another name and then decommission %1$s"
+                .formatted(node.getNodeId(), node.getAddress()));
+      }
+    }
+  }
+
+  private static void checkAddress(String address) {
+    try {
+      checkArgument(
+          address.isEmpty() || MachineNames.isHost(HostPort.parse(address).host()),
+          "invalid address: its host is not a DNS name or an IP address");
+    } catch (ConfigException e) {
+      throw ErrorCode.INVALID_ARGUMENT.error("invalid address: it is not host:port", e);
+    }
+  }
+
+  private void register(MachineChanged.Builder result) {
+    actAsMachine();
+    catalog.change("node", "", claimed().getNodeAddress());
+    catalog.change("gateway", "", claimed().getGatewayAddress());
+    catalog.change("hosts", "", String.join(",", claimed().getHostsList()));
+    result.setMachine(certified(claimed().toBuilder().setJoinedAtMs(catalog.nowMs())));
+    if (!claimed().getNodeAddress().isEmpty()) {
+      result.setJoinToken(
+          NodeChanges.newToken(CreateJoinTokenRequest.getDefaultInstance(), catalog).getToken());
+    }
+  }
+
+  private MachineRecord certified(MachineRecord.Builder machine) {
+    MachineRecord record = machine.setCertificatesExpireAtMs(catalog.nowMs() + lifetimeMs).build();
+    catalog.put(CatalogKeys.machine(record.getName()), record);
+    return record;
+  }
+}

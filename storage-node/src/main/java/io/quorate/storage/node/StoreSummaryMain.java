@@ -1,0 +1,65 @@
+package io.quorate.storage.node;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.backup.StoreSummary;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.archive.ChangeArchive;
+import io.quorate.storage.background.backup.archive.Segment;
+import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.platform.config.NodeConfigFile;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Prints the {@link StoreSummary} of the node configuration in its argument. {@code quorate init}
+ * and {@code join} run it with the node's user and variables.
+ */
+public final class StoreSummaryMain {
+  private StoreSummaryMain() {}
+
+  public static void main(String[] args) {
+    Locale.setDefault(Locale.ROOT);
+    // The log goes to System.out, but the summary must be the only output.
+    PrintStream out = System.out;
+    System.setOut(System.err);
+    try {
+      BackupStore store =
+          new BackupStore(NodeConfigFile.read(Path.of(args[0]), System.getenv()).backup());
+      ApiJson.encode(summarize(store)).writeTo(out);
+      out.flush();
+      System.exit(0);
+    } catch (ConfigException | QuorateException | IOException e) {
+      System.err.println(e.getMessage());
+      System.exit(1);
+    }
+  }
+
+  private static StoreSummary summarize(BackupStore store) throws IOException {
+    List<BackupInfo> whole =
+        store.newest(Principal.SYSTEM_TENANT, 1_000).stream()
+            .filter(backup -> backup.group() == null)
+            .toList();
+    Map<String, Long> ends = new HashMap<>();
+    for (BackupInfo backup : whole) {
+      if (backup.upload() == null && !ends.containsKey(backup.clusterId())) {
+        new ChangeArchive(store, backup.clusterId(), CatalogKeys.GROUP)
+            .list(Instant.parse(backup.createdAt()).toEpochMilli()).segments().stream()
+                .map(Segment::endMs)
+                .max(Comparator.naturalOrder())
+                .ifPresent(end -> ends.put(backup.clusterId(), end));
+      }
+    }
+    return new StoreSummary(whole, !store.newest("", 1).isEmpty(), ends);
+  }
+}
