@@ -1,5 +1,6 @@
 package io.quorate.cli.cluster;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.context.ResultOptions;
@@ -56,8 +57,24 @@ public record JobWait(Shell shell, Admin admin, @Nullable Consumer<String> resta
     }
   }
 
+  /** Waits for a job that is one step of a command, and fails the command unless it succeeds. */
+  public JobInfo requireOk(JobInfo begun, String remedy) {
+    JobInfo job = untilEnded(begun);
+    if (!job.state().equals("ok")) {
+      throw CliException.conflict(
+          "job %s (%s) has not succeeded: %s. %s"
+              .formatted(
+                  job.jobId(),
+                  job.description(),
+                  Objects.toString(job.error(), job.state()),
+                  remedy));
+    }
+    comment(shell, job);
+    return job;
+  }
+
   /** Waits until the job ends. An interrupt stops the wait, not the job. */
-  JobInfo untilEnded(JobInfo job) {
+  public JobInfo untilEnded(JobInfo job) {
     return untilEnded(job, () -> admin.call(new GetJob(job.jobId())));
   }
 

@@ -88,6 +88,10 @@ final class StoreOptions {
     return ServiceLoader.load(StoredBackups.Opener.class, loader)
         .findFirst()
         .orElseThrow(
-            () -> CliException.error("this installation lacks quorate-storage-node.jar in " + lib));
+            () ->
+                CliException.error(
+                    "this installation lacks quorate-storage-node.jar in "
+                        + lib
+                        + "; reading a store needs the full package, not the CLI alone"));
   }
 }

@@ -22,7 +22,9 @@ final class CommandHeadings {
               new Heading(
                   "For operators",
                   "cluster job backup restore snapshot compact tenant quota issuer signing-key"),
-              new Heading("For installations", "node gateway certs hash-password rollout"),
+              new Heading(
+                  "For installations",
+                  "init join machine node gateway certs hash-password rollout"),
               new Heading("Tools", "bench completion version")),
           "quorate cluster",
           List.of(

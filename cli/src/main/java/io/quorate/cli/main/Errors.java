@@ -7,6 +7,7 @@ import io.quorate.cli.FileErrors;
 import io.quorate.cli.Shell;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.client.ProblemDetails;
+import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.tls.CertificateFault;
@@ -103,6 +104,10 @@ record Errors(Shell shell) {
     if (error instanceof CliException failure) {
       say(String.valueOf(failure.getMessage()));
       return failure.exitCode();
+    }
+    if (error instanceof ConfigException) {
+      say(String.valueOf(error.getMessage()));
+      return ExitCode.ERROR;
     }
     if (error instanceof QuorateException refusal) {
       say(refusal.code().code() + ": " + refusal.detail());

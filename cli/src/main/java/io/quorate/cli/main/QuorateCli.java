@@ -40,6 +40,9 @@ import io.quorate.cli.kv.KvCommand;
 import io.quorate.cli.lease.LeaseCommand;
 import io.quorate.cli.lock.ElectCommand;
 import io.quorate.cli.lock.LockCommand;
+import io.quorate.cli.machine.InitCommand;
+import io.quorate.cli.machine.JoinCommand;
+import io.quorate.cli.machine.MachineCommand;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.tenant.QuotaCommand;
 import io.quorate.cli.tenant.TenantCommand;
@@ -118,6 +121,9 @@ public final class QuorateCli {
           ApiKeyCommand.class,
           SessionCommand.class,
           EtcdCommand.class,
+          InitCommand.class,
+          JoinCommand.class,
+          MachineCommand.class,
           CertsCommand.class,
           HashPasswordCommand.class,
           BenchCommand.class,

@@ -24,7 +24,7 @@ final class ConsulDiscoveryIT {
 
   private final DiscoveredCluster cluster = new DiscoveredCluster("consul-discovery");
   private final ManualPage recipe =
-      ManualPage.read("docs/operating/INSTALL.md").section("Discovery");
+      ManualPage.read("docs/reference/MANUAL-INSTALL.md").section("Discovery");
   private final int consulPort = ReservedPort.next();
 
   ConsulDiscoveryIT() throws IOException {}

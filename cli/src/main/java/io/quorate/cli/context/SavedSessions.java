@@ -1,0 +1,43 @@
+package io.quorate.cli.context;
+
+import io.quorate.cli.Shell;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.TokenStore;
+import io.quorate.client.Tokens;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Saves sessions at one gateway as contexts, for commands that sign the user in as one of their
+ * steps. The last one becomes the current context.
+ */
+public record SavedSessions(Shell shell, String url, Path authorities) {
+  /** The first requests to a new server run code that is not compiled yet. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  public QuorateClient signIn(String tenant, String user, String password) {
+    return save(tenant, user, connect(TokenStore.inMemory()).auth().login(tenant, user, password));
+  }
+
+  /** Returns a client of the saved context. */
+  public QuorateClient save(String tenant, String user, Tokens tokens) {
+    Context context =
+        new Context(
+                Context.defaultName(tenant, url),
+                url,
+                authorities.toString(),
+                tenant,
+                user,
+                null,
+                null,
+                null)
+            .withTokens(tokens);
+    ContextFile file = new ContextFile(shell.configDirectory());
+    Contexts unused = file.update(contexts -> contexts.with(context).using(context));
+    return connect(new ContextTokens(file, context, shell::say));
+  }
+
+  private QuorateClient connect(TokenStore tokens) {
+    return ConnectionOptions.build(url, authorities.toString(), tokens, TIMEOUT);
+  }
+}

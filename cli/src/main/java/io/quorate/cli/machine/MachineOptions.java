@@ -1,0 +1,174 @@
+package io.quorate.cli.machine;
+
+import io.netty.util.NetUtil;
+import io.quorate.cli.UsageChecks;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.machine.MachineNames;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that describe this machine, for {@code init} and {@code join}. */
+final class MachineOptions {
+  /** Bridges of containers and virtual machines, which other machines don't reach. */
+  private static final Pattern LOCAL_INTERFACE =
+      Pattern.compile("(docker|br-|virbr|lxcbr|lxdbr|podman|cni|veth).*");
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The name of this machine and its node (default: its host name).")
+  @Nullable String name;
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST",
+      description =
+          "The IP address or DNS name at which the others reach it (default: its IP address).")
+  @Nullable String address;
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description = "A further name for its certificates; can be repeated.")
+  List<String> hosts = new ArrayList<>();
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "Its failure domain, such as a data centre.")
+  String zone = "";
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "The gateway's port (default: 8443).")
+  int port = 8443;
+
+  @Option(
+      names = "--metrics-port",
+      paramLabel = "PORT",
+      description = "The gateway's metrics port (default: 8201).")
+  int metricsPort = 8201;
+
+  @Option(
+      names = "--node-port",
+      paramLabel = "PORT",
+      description = "The node's port (default: 7101).")
+  int nodePort = 7101;
+
+  @Option(
+      names = "--node-metrics-port",
+      paramLabel = "PORT",
+      description = "The node's metrics port (default: 7201).")
+  int nodeMetricsPort = 7201;
+
+  @Option(
+      names = "--adopt",
+      description =
+          "Let the cluster renew the certificates of servers that were installed by hand, and that run here.")
+  boolean adopts;
+
+  /**
+   * Describes a new machine.
+   *
+   * @param gateways of an existing cluster; the route to them selects the default address
+   */
+  Machine describe(Set<ServerKind> servers, List<String> gateways) throws IOException {
+    String host = address == null ? ownAddress(gateways) : address;
+    Stream.concat(Stream.of(host), hosts.stream())
+        .forEach(
+            text ->
+                UsageChecks.check(
+                    MachineNames.isHost(text) && !Set.of("0.0.0.0", "::").contains(text),
+                    "\"" + text + "\" is not a machine's DNS name or IP address"));
+    Stream.of(port, metricsPort, nodePort, nodeMetricsPort)
+        .forEach(number -> UsageChecks.check("a port", number, 1_024, 65_535));
+    // A name may resolve to loopback here, and a translated address is on no interface.
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    String bound =
+        literal != null
+                && (literal.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(literal) != null)
+            ? host
+            : "0.0.0.0";
+    Map<ServerKind, Machine.Addresses> addresses = new EnumMap<>(ServerKind.class);
+    for (ServerKind server : servers) {
+      int main = server == ServerKind.NODE ? nodePort : port;
+      addresses.put(
+          server,
+          new Machine.Addresses(
+              new HostPort(host, main).toString(),
+              new HostPort(bound, main).toString(),
+              new HostPort(bound, server == ServerKind.NODE ? nodeMetricsPort : metricsPort)
+                  .toString()));
+    }
+    return new Machine(name(), hosts, addresses);
+  }
+
+  String name() throws IOException {
+    String chosen =
+        name != null
+            ? name
+            : Files.readAllLines(Path.of("/proc/sys/kernel/hostname"))
+                .get(0)
+                .replaceFirst("\\..*", "")
+                .toLowerCase(Locale.ROOT);
+    UsageChecks.check(
+        MachineNames.isName(chosen),
+        "\""
+            + chosen
+            + "\" can't name a machine; give a --name of 1 to 32 lower-case letters, digits and dashes, a letter first");
+    return chosen;
+  }
+
+  static String ownAddress(List<String> gateways) throws IOException {
+    for (String gateway : gateways) {
+      Optional<String> routed = sourceTowards(HostPort.parse(gateway));
+      if (routed.isPresent()) {
+        return routed.get();
+      }
+    }
+    List<String> found = new ArrayList<>();
+    for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
+      if (link.isUp() && !link.isLoopback() && !LOCAL_INTERFACE.matcher(link.getName()).matches()) {
+        link.inetAddresses()
+            .filter(own -> own instanceof Inet4Address && !own.isLinkLocalAddress())
+            .forEach(own -> found.add(own.getHostAddress()));
+      }
+    }
+    UsageChecks.check(
+        found.size() == 1,
+        "give the --address at which the other machines reach this one"
+            + (found.isEmpty() ? "" : "; it has " + String.join(", ", found)));
+    return found.get(0);
+  }
+
+  /** Connecting a datagram socket only looks up the route. */
+  private static Optional<String> sourceTowards(HostPort target) {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(target.host(), target.port()));
+      return Optional.of(socket.getLocalAddress())
+          .filter(own -> !own.isAnyLocalAddress())
+          .map(NetUtil::toAddressString);
+    } catch (IOException noRoute) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.quorate.cli.machine;
+
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
+import io.quorate.cli.cluster.JobWait;
+import io.quorate.cli.context.SavedSessions;
+import io.quorate.client.Admin;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.MemberRequests.ListJobs;
+import io.quorate.client.admin.MemberRequests.RejoinNode;
+import io.quorate.internal.v1.MachineReply;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.MembershipJob;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Starts the servers of a machine that has joined, and waits until the cluster can rely on them.
+ */
+record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineClient client) {
+  private static final Duration GROWTH_WAIT = Duration.ofMinutes(2);
+
+  /**
+   * Runs the steps; {@code replaces} says whether the cluster may know the node with another disk.
+   */
+  void run(boolean replaces) throws IOException, InterruptedException {
+    shell.say("Starting the servers...");
+    Machine machine = state.machine();
+    ServerUnits units = new ServerUnits(files, machine);
+    if (machine.has(ServerKind.NODE) && ServerUnits.isActive(ServerKind.NODE)) {
+      // A node reads its join token and its addresses only at a start.
+      ServerUnits.systemctl(
+          units.isReady(ServerKind.NODE) ? "reload" : "restart", ServerKind.NODE.unit());
+    }
+    units.start();
+    units.enableRenewals();
+    if (machine.has(ServerKind.GATEWAY)) {
+      units.await(ServerKind.GATEWAY, () -> false);
+    }
+    String url = machine.has(ServerKind.GATEWAY) ? machine.url() : client.url();
+    Optional<Admin> admin =
+        client
+            .session()
+            .map(
+                session ->
+                    new SavedSessions(shell, url, files.authorities())
+                        .save(Principal.SYSTEM_TENANT, session.username(), session.tokens())
+                        .admin());
+    if (replaces && machine.has(ServerKind.NODE) && !units.isReady(ServerKind.NODE)) {
+      rejoin(units, admin);
+    }
+    units.awaitAll();
+    String growth = awaitGrowth();
+    shell.say(
+        "\n%s has joined the cluster%s.%s"
+            .formatted(
+                machine.name(),
+                machine.has(ServerKind.GATEWAY) ? ", and serves at " + url : "",
+                growth));
+    shell.say(
+        client
+            .session()
+            .map(
+                session ->
+                    "You are signed in as %s. See: quorate status".formatted(session.username()))
+            .orElse(
+                "To sign in, run: quorate login %s --ca %s --tenant system"
+                    .formatted(url, files.authorities())));
+  }
+
+  private void rejoin(ServerUnits units, Optional<Admin> admin)
+      throws IOException, InterruptedException {
+    String name = state.machine().name();
+    if (admin.isEmpty()) {
+      shell.say(
+          "If this node has a new disk, it waits until you run this command where you are signed in: quorate cluster rejoin "
+              + name);
+      return;
+    }
+    units.await(ServerKind.NODE, () -> canRejoin(admin.get()));
+    if (!units.isReady(ServerKind.NODE)) {
+      var unused = admin.get().call(new RejoinNode(name, false, null, null));
+    }
+    for (JobInfo job : admin.get().call(new ListJobs())) {
+      if (!job.hasEnded()
+          && job.kind().equals(MembershipJob.REJOIN)
+          && job.target().equals("node/" + name)) {
+        shell.say("Copying the replicas to the new disk...");
+        new JobWait(shell, admin.get()).requireOk(job, "See: quorate cluster health");
+      }
+    }
+  }
+
+  /**
+   * A node that still starts, or that has its old data, can't rejoin. The wait for its readiness
+   * reports what lasts.
+   */
+  private boolean canRejoin(Admin admin) {
+    try {
+      var unused = admin.call(new RejoinNode(state.machine().name(), true, null, null));
+      return true;
+    } catch (QuorateException e) {
+      if (ExitCode.of(e.code()) == ExitCode.NOT_ALLOWED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Returns what a new cluster still lacks, as a further sentence. */
+  private String awaitGrowth() throws IOException, InterruptedException {
+    MachineReply cluster = client.status();
+    if (!cluster.getGrowing()) {
+      return "";
+    } else if (cluster.getNodesCount() < Memberships.LEAST_VOTERS) {
+      return " The cluster survives no failure until it has three nodes.";
+    }
+    shell.say("Giving each group three voters...");
+    return Poll.until(GROWTH_WAIT, () -> !client.status().getGrowing())
+        ? " Each group now has three voters."
+        : " Not all groups have three voters yet; see: quorate cluster autopilot status";
+  }
+}

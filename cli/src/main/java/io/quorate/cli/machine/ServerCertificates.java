@@ -1,0 +1,170 @@
+package io.quorate.cli.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.certs.PemFiles;
+import io.quorate.internal.v1.MachineReply;
+import io.quorate.internal.v1.MachineRequest;
+import io.quorate.proto.certs.MachineAuthority;
+import io.quorate.proto.certs.Pem;
+import io.quorate.proto.certs.Signer;
+import io.quorate.proto.config.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.security.KeyPair;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificates and keys of a machine's servers. Two files can't be replaced at once, so both
+ * are staged first, the certificate last, and the next command completes an interrupted
+ * replacement.
+ */
+record ServerCertificates(MachineFiles files, Machine machine) {
+  private static final String STAGED = ".new";
+
+  /** Generates keys, and adds their public halves to a request. */
+  Map<ServerKind, KeyPair> newKeys(MachineRequest.Builder request) {
+    KeyPair node = Signer.newKeys();
+    KeyPair gateway = Signer.newKeys();
+    request
+        .setNodeKey(ByteString.copyFrom(node.getPublic().getEncoded()))
+        .setGatewayKey(ByteString.copyFrom(gateway.getPublic().getEncoded()));
+    return Map.of(ServerKind.NODE, node, ServerKind.GATEWAY, gateway);
+  }
+
+  void install(Map<ServerKind, KeyPair> keys, MachineReply reply) throws IOException {
+    for (ServerKind server : machine.servers().keySet()) {
+      install(
+          server,
+          Objects.requireNonNull(keys.get(server)),
+          server == ServerKind.NODE ? reply.getNodeCertificate() : reply.getGatewayCertificate());
+    }
+  }
+
+  /** Gets new certificates from the cluster; see {@link MachineClient#call} for the authority. */
+  MachineReply fetch(
+      MachineClient client, MachineRequest.Builder request, @Nullable MachineAuthority authority)
+      throws IOException, InterruptedException {
+    Map<ServerKind, KeyPair> keys = newKeys(request);
+    MachineReply reply = client.call(request, authority);
+    install(keys, reply);
+    return reply;
+  }
+
+  /** Issues a certificate without the cluster. */
+  void issue(
+      ServerKind server, MachineAuthority authority, List<String> furtherHosts, Duration lifetime)
+      throws IOException {
+    List<String> hosts =
+        Stream.of(
+                List.of(HostPort.parse(machine.at(server).advertised()).host()),
+                machine.hosts(),
+                furtherHosts)
+            .flatMap(List::stream)
+            .toList();
+    KeyPair keys = Signer.newKeys();
+    install(
+        server,
+        keys,
+        authority.issue(
+            server.kind,
+            machine.name(),
+            hosts,
+            keys.getPublic(),
+            Signer.Validity.of(Instant.now(), lifetime)));
+  }
+
+  private void install(ServerKind server, KeyPair keys, String chain) throws IOException {
+    try {
+      ClusterTrust.of(files.authorities())
+          .checkServerTrusted(
+              Pem.certificates(chain.getBytes(UTF_8)).toArray(X509Certificate[]::new), "UNKNOWN");
+    } catch (CertificateException e) {
+      throw new CliException(
+          ExitCode.ERROR,
+          "the %s's new certificate was not installed, because this machine would reject it; check the clock and %s: %s"
+              .formatted(server, files.authorities(), e.getMessage()),
+          e);
+    }
+    complete(server);
+    files.write(server.key() + STAGED, Pem.of(keys.getPrivate()));
+    files.write(server.certificate() + STAGED, chain);
+    complete(server);
+  }
+
+  void completeReplacements() throws IOException {
+    for (ServerKind server : machine.servers().keySet()) {
+      complete(server);
+    }
+  }
+
+  private void complete(ServerKind server) throws IOException {
+    if (files.exists(server.certificate() + STAGED)) {
+      if (files.exists(server.key() + STAGED)) {
+        files.rename(server.key() + STAGED, server.key());
+      }
+      files.rename(server.certificate() + STAGED, server.certificate());
+    }
+  }
+
+  /**
+   * Whether a certificate is missing, damaged or not valid yet, or has used a third of its
+   * lifetime.
+   */
+  boolean areDue(Instant now) throws IOException {
+    for (ServerKind server : machine.servers().keySet()) {
+      Optional<X509Certificate> current =
+          files.exists(server.key()) ? find(server) : Optional.empty();
+      if (current.isEmpty()) {
+        return true;
+      }
+      Instant from = current.get().getNotBefore().toInstant();
+      if (now.isBefore(from) || now.isAfter(from.plus(lifetime(current.get()).dividedBy(3)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A server's certificate; empty if its file is missing or damaged. */
+  Optional<X509Certificate> find(ServerKind server) throws IOException {
+    try {
+      return Pem.certificates(Files.readAllBytes(files.path(server.certificate()))).stream()
+          .findFirst();
+    } catch (NoSuchFileException | CertificateException unusable) {
+      return Optional.empty();
+    }
+  }
+
+  Instant expiry() throws IOException {
+    return first().getNotAfter().toInstant();
+  }
+
+  Duration lifetime() throws IOException {
+    return lifetime(first());
+  }
+
+  private static Duration lifetime(X509Certificate certificate) {
+    return Duration.between(
+        certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+  }
+
+  private X509Certificate first() throws IOException {
+    return PemFiles.certificates(
+            files.path(machine.servers().keySet().iterator().next().certificate()))
+        .get(0);
+  }
+}
