@@ -1,10 +1,17 @@
 <configuration>
   <!-- Else it would tell at each start that one of the appenders is not used. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener" />
+  <variable name="line" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level [%thread] %logger{24} - %msg%n" />
   <!-- A storage node logs to standard output; what keeps it is the supervisor's affair. -->
   <appender name="text" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level [%thread] %logger{24} - %msg%n</pattern>
+      <pattern>${line}</pattern>
+    </encoder>
+  </appender>
+  <!-- The same lines, each after its priority as in sd-daemon(3). -->
+  <appender name="journal" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder>
+      <pattern>&lt;%replace(%replace(%replace(%level){'ERROR','3'}){'WARN','4'}){'[A-Z]+','6'}&gt;${line}</pattern>
     </encoder>
   </appender>
   <!-- With -Dquorate.log=json. -->
@@ -24,6 +31,6 @@
   <!-- It warns that its optional properties file is missing. -->
   <logger name="com.password4j" level="ERROR" />
   <root level="INFO">
-    <appender-ref ref="${quorate.log:-text}" />
+    <appender-ref ref="${quorate.log:-${quorate.log.default:-text}}" />
   </root>
 </configuration>
