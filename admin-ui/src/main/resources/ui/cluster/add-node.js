@@ -1,5 +1,6 @@
 // @ts-check
-// The dialog that writes the files of a new node. The shared settings are those of a running node.
+// The dialog that shows the command for a new machine. For a cluster that was installed by hand, it writes the files of
+// a new node, with the shared settings of a running one.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ApiError, request } from '../api/api.js';
@@ -7,6 +8,7 @@ import { Dialog } from '../components/dialog.js';
 import { download } from '../components/download.js';
 import { dateTime, list } from '../components/format.js';
 import { copyButton } from '../components/parts.js';
+import { joinFields, joinStatus, joinSteps } from './join-command.js';
 
 /** The settings that a new node does not take from another. */
 const OWN = /^(node|peers|join|bootstrap)\.|^cluster\.master_key$/;
@@ -60,7 +62,13 @@ function file(name, text) {
 const isNode = ({ settings }) => settings.some(({ key }) => key === 'node.id');
 
 class AddNode extends Dialog {
-  static properties = { ...Dialog.properties, overview: { attribute: false }, made: { state: true } };
+  static properties = {
+    ...Dialog.properties,
+    overview: { attribute: false },
+    made: { state: true },
+    hasMachines: { state: true },
+    token: { state: true },
+  };
 
   constructor() {
     super();
@@ -71,6 +79,39 @@ class AddNode extends Dialog {
      *   string, expiresAt: string} | null}
      */
     this.made = null;
+    /** @type {boolean | null} null until the cluster has replied */
+    this.hasMachines = null;
+    /** @type {{created: Api['MachineTokenInfo'], nodeIds: string[]} | null} with the nodes from before */
+    this.token = null;
+  }
+
+  connectedCallback() {
+    super.connectedCallback();
+    this.attempt(async () => {
+      this.hasMachines = (await request('GET', '/admin/v1/machines')).items.length > 0;
+    });
+  }
+
+  /** The dialog opens with its final fields, so that the first one gets the focus. */
+  shouldUpdate() {
+    return this.hasMachines !== null || this.problem !== null;
+  }
+
+  /** @param {FormData} form */
+  async createToken(form) {
+    const nodeIds = this.overview.nodes.map((node) => node.node_id);
+    this.token = { created: await request('POST', '/admin/v1/machine-tokens', { role: form.get('role') }), nodeIds };
+  }
+
+  commandFrame() {
+    const { token } = this;
+    const joined = this.overview.nodes.find((node) => node.state === 'up' && !token?.nodeIds.includes(node.node_id));
+    return this.frame(
+      'Add node',
+      token ? joinSteps(token.created, joined?.node_id) : joinFields(),
+      token ? null : html`<button class="primary" ?disabled=${this.busy}>Create the command</button>`,
+      (form) => this.attempt(() => this.createToken(form)),
+    );
   }
 
   /** @param {FormData} form */
@@ -152,16 +193,12 @@ class AddNode extends Dialog {
         }
         <li>Run <code>systemctl enable --now quorate-node</code>, or <code>quorate node --config node.yaml</code>.</li>
       </ol>
-      <p role="status" class="notice ${hasJoined ? 'ok' : 'off'}">
-        ${
-          hasJoined
-            ? `${id} has joined. It gets replicas from the autopilot, or when you move some to it.`
-            : `Waiting for ${id} to join…`
-        }
-      </p>`;
+      ${joinStatus(id, hasJoined)}`;
   }
 
   render() {
+    if (this.hasMachines === null) return this.frame('Add node', nothing, null, () => {});
+    if (this.hasMachines) return this.commandFrame();
     return this.frame(
       'Add node',
       this.made ? this.steps(this.made) : this.fields(),

@@ -89,6 +89,7 @@ final class NodeReplacementIT {
   private void addNode(Screen screen, DevCluster cluster) throws IOException {
     Path home = Files.createDirectory(cluster.data().resolve("added"));
     screen.pressAt("Add node…");
+    screen.button("Create the configuration").waitFor();
     screen.typeAt("Name", "n4");
     screen.typeAt("Address", "127.0.0.1:" + ReservedPort.next());
     screen.typeAt("Metrics address", "127.0.0.1:" + ReservedPort.next());

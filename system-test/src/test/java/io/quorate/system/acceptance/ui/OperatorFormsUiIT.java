@@ -10,6 +10,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +79,36 @@ final class OperatorFormsUiIT {
         .singleElement()
         .satisfies(
             step -> assertThat(step.getVotersList()).containsExactly("n1", "n2", "n3", "n4", "n5"));
+  }
+
+  @Test
+  void aClusterWithRegisteredMachinesShowsTheJoinCommand() {
+    String token = "qm1_" + "x".repeat(160);
+    List<String> requests = new ArrayList<>();
+    screen.page.route(
+        "**/admin/v1/machines",
+        route ->
+            route.fulfill(new Route.FulfillOptions().setBody("{\"items\":[{\"name\":\"n1\"}]}")));
+    screen.page.route(
+        "**/admin/v1/machine-tokens",
+        route -> {
+          requests.add(route.request().postData());
+          route.fulfill(
+              new Route.FulfillOptions()
+                  .setBody(
+                      "{\"token\":\"%s\",\"expires_at\":\"2027-01-01T00:00:00Z\"}"
+                          .formatted(token)));
+        });
+    open("/ui/nodes");
+
+    screen.button("Add node…").click();
+    screen.page.getByLabel("Servers").selectOption("node");
+    screen.button("Create the command").click();
+
+    assertThat(screen.page.locator("q-add-node pre").textContent())
+        .isEqualTo("quorate join " + token);
+    assertThat(requests).containsExactly("{\"role\":\"node\"}");
+    assertThat(screen.shoot("join-command").axe()).isEmpty();
   }
 
   @Test
