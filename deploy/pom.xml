@@ -383,6 +383,7 @@
       <properties>
         <packages.phase>package</packages.phase>
         <image.goal>build</image.goal>
+        <image.format>OCI</image.format>
         <jib.from.platforms>linux/amd64,linux/arm64</jib.from.platforms>
       </properties>
       <build>
@@ -458,7 +459,7 @@
                 </tags>
               </to>
               <container>
-                <format>OCI</format>
+                <format>${image.format}</format>
                 <user>10001:10001</user>
                 <workingDirectory>/var/lib/quorate</workingDirectory>
                 <entrypoint>quorate</entrypoint>
@@ -540,6 +541,8 @@
       </activation>
       <properties>
         <jib.from.platforms>linux/amd64</jib.from.platforms>
+        <!-- In an OCI archive, Jib leaves out the version's tag. -->
+        <image.format>Docker</image.format>
       </properties>
     </profile>
   </profiles>
