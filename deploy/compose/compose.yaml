@@ -5,6 +5,17 @@
 #   docker compose -f deploy/compose/compose.yaml exec gateway-1 cat /keys/admin.password
 # Then sign in as admin at http://localhost:8080/ui/ (not with Safari, which wants TLS for that); Grafana is at http://localhost:3000.
 
+x-health: &health
+  interval: 10s
+  timeout: 5s
+  start_period: 2m
+
+# Requests /readyz at the port $0. It uses only bash, because the base image need not have curl.
+x-probe: &probe >-
+  exec 3<>/dev/tcp/127.0.0.1/$$0 &&
+  printf 'GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3 &&
+  read -r _ status _ <&3 && [ "$$status" = 200 ]
+
 x-server: &server
   image: quorate:${QUORATE_VERSION:-0.6.0}
   restart: unless-stopped
@@ -15,6 +26,7 @@ x-server: &server
 x-node: &node
   <<: *server
   command: [node, --config, /etc/quorate/node.yaml]
+  healthcheck: {<<: *health, test: [CMD, bash, -c, *probe, "7201"]}
   environment: &node-environment
     # The store accepts any.
     AWS_ACCESS_KEY_ID: quorate
@@ -23,6 +35,7 @@ x-node: &node
 x-gateway: &gateway
   <<: *server
   command: [gateway, --config, /etc/quorate/gateway.yaml]
+  healthcheck: {<<: *health, test: [CMD, bash, -c, *probe, "8201"]}
   volumes: ["keys:/keys:ro", "./gateway.yaml:/etc/quorate/gateway.yaml:ro"]
 
 services:
@@ -66,9 +79,9 @@ services:
     ports: ["127.0.0.1:8081:8080"]
 
   s3:
-    image: andrewgaul/s3proxy
+    image: andrewgaul/s3proxy:4.1.1
     restart: unless-stopped
-    environment: {S3PROXY_AUTHORIZATION: none, JCLOUDS_PROVIDER: filesystem, JCLOUDS_FILESYSTEM_BASEDIR: /data}
+    environment: {S3PROXY_AUTHORIZATION: none, JCLOUDS_PROVIDER: filesystem-nio2, JCLOUDS_FILESYSTEM_BASEDIR: /data}
     volumes: ["s3:/data"]
 
   prometheus:
