@@ -4,9 +4,17 @@
 image: {repository: quorate, tag: "", pullPolicy: IfNotPresent}
 imagePullSecrets: []
 
+# The volumes record the name, so it can't change.
 cluster: {name: prod}
 # The secret with the cluster's keys, its first password's hash, and the certificates.
 secret: quorate
+
+# Fields that override the security contexts of all pods and containers. The defaults meet the Pod Security level "restricted", with
+# 10001 as runAsUser, runAsGroup and fsGroup.
+podSecurityContext: {}
+containerSecurityContext: {}
+# Leaves out those three ids, because OpenShift assigns them.
+openShift: false
 
 nodes:
   # Storage nodes of the new cluster. Final: those above this number join the cluster with a token.
@@ -20,8 +28,10 @@ nodes:
   resources: {requests: {cpu: "1", memory: 1Gi}}
   # Each node on a machine of its own. For tests, false allows a cluster on fewer machines.
   spread: true
-  # Numbers below initial of nodes that lost their volume, and join the cluster again with a token.
+  # Numbers below initial of nodes that were removed from the cluster, and join it again with a token. "quorate cluster rejoin" needs none.
   rejoin: []
+  # For a recovery: numbers of the pods that start without their node once you delete them. Meanwhile, Helm restarts no node.
+  paused: []
   # More of docs/reference/SETTINGS.md, such as {backup: {s3: {bucket: backups}}}.
   config: {}
   # Environment variables, such as credentials for S3.
@@ -32,6 +42,15 @@ nodes:
   annotations: {}
   nodeSelector: {}
   tolerations: []
+  podLabels: {}
+  priorityClassName: ""
+  # The rule of "spread" is added to it.
+  affinity: {}
+  # They replace the default, which spreads the pods over zones if possible.
+  topologySpreadConstraints: []
+  # Further volumes, such as a shared one for backups.
+  extraVolumes: []
+  extraVolumeMounts: []
 
 gateways:
   replicas: 2
@@ -56,9 +75,18 @@ gateways:
   annotations: {}
   nodeSelector: {}
   tolerations: []
+  podLabels: {}
+  priorityClassName: ""
+  affinity: {}
+  # They replace the default, which spreads the pods over machines if possible.
+  topologySpreadConstraints: []
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # The jobs that check an upgrade and restart storage nodes. Annotations of their pods can, for example, turn off a service mesh's sidecar.
-rollout: {annotations: {}}
+# The pods have the nodes' nodeSelector, tolerations, priorityClassName and node affinity.
+rollout: {annotations: {}, podLabels: {}}
 
-# Storage nodes accept connections from this release's pods only. Metrics are read from the namespaces with these labels.
-networkPolicy: {enabled: true, monitoring: {kubernetes.io/metadata.name: monitoring}}
+# Storage nodes accept connections from this release's pods only. Metrics are read from the namespaces with these labels;
+# by default, from the namespace "monitoring".
+networkPolicy: {enabled: true, monitoring: {}}

@@ -1,4 +1,4 @@
-{{/* What the pods have in common. */}}
+{{/* What the pods have in common. Defaults of newer values are here, because --reuse-values ignores this chart's values.yaml. */}}
 
 {{- define "quorate.labels" -}}
 app.kubernetes.io/name: quorate
@@ -15,15 +15,40 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ $node }}-{{ .ordinal }}.{{ $node }}.{{ .root.Release.Namespace }}.svc:7101
 {{- end }}
 
+{{/* A list of maps as one map. A later entry replaces an earlier one, and null removes it. */}}
+{{- define "quorate.overlay" }}
+{{- $result := dict }}
+{{- range . }}
+{{- range $key, $value := . }}
+{{- $result = ternary (omit $result $key) (set $result $key $value) (kindIs "invalid" $value) }}
+{{- end }}
+{{- end }}
+{{- toYaml $result }}
+{{- end }}
+
+{{/* The labels of the namespaces that may read metrics. */}}
+{{- define "quorate.monitoring" }}
+{{- $labels := .Values.networkPolicy.monitoring }}
+{{- if and (kindIs "map" $labels) (empty $labels) }}
+{{- $labels = dict "kubernetes.io/metadata.name" "monitoring" }}
+{{- end }}
+{{- include "quorate.overlay" (list $labels) }}
+{{- end }}
+
+{{/* Where a pod runs: part, which has its values, and affinity. */}}
+{{- define "quorate.scheduling" }}
+{{- range $key, $value := set (pick .part "nodeSelector" "tolerations" "priorityClassName") "affinity" .affinity }}
+{{- if $value }}
+{{ toYaml (dict $key $value) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "quorate.pod" }}
 enableServiceLinks: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 10001
-  runAsGroup: 10001
-  fsGroup: 10001
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: {type: RuntimeDefault}
+{{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- $ids := ternary dict (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) (default false .Values.openShift) }}
+securityContext: {{- include "quorate.overlay" (list $context $ids .Values.podSecurityContext) | nindent 2 }}
 terminationGracePeriodSeconds: 60
 {{- with .Values.imagePullSecrets }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
@@ -34,16 +59,16 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- define "quorate.image" }}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
+{{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+securityContext: {{- include "quorate.overlay" (list $context .Values.containerSecurityContext) | nindent 2 }}
 {{- end }}
 
 {{/* Of a server's container: metrics port, which also answers probes. */}}
 {{- define "quorate.container" }}
 {{- $scheme := ternary "HTTP" "HTTPS" (default false .part.config.plaintext) }}
 {{- include "quorate.image" .root }}
+{{- /* These two probes would kill a paused pod. */}}
+{{- if not .part.paused }}
 startupProbe:
   httpGet: {path: /livez, port: metrics, scheme: {{ $scheme }}}
   periodSeconds: 2
@@ -53,6 +78,7 @@ livenessProbe:
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
+{{- end }}
 readinessProbe:
   httpGet: {path: /readyz, port: metrics, scheme: {{ $scheme }}}
   periodSeconds: 2

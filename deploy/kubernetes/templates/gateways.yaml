@@ -73,6 +73,9 @@ spec:
     metadata:
       labels: {{- include "quorate.labels" . | nindent 8 }}
         app.kubernetes.io/component: gateway
+        {{- with .Values.gateways.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       annotations:
         quorate/config: {{ toJson .Values.gateways.config | sha256sum }}
         {{- with .Values.gateways.trustedProxies }}
@@ -85,18 +88,17 @@ spec:
       {{- include "quorate.pod" . | indent 6 }}
       automountServiceAccountToken: false
       topologySpreadConstraints:
+        {{- with .Values.gateways.topologySpreadConstraints }}
+        {{- toYaml . | nindent 8 }}
+        {{- else }}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "quorate.labels" . | nindent 14 }}
               app.kubernetes.io/component: gateway
-      {{- with .Values.gateways.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.gateways.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- end }}
+      {{- include "quorate.scheduling" (dict "part" .Values.gateways "affinity" .Values.gateways.affinity) | indent 6 }}
       containers:
         - name: gateway
           {{- include "quorate.container" (dict "root" . "part" .Values.gateways) | indent 10 }}
@@ -125,6 +127,9 @@ spec:
             - {name: issuer-ca, mountPath: /etc/quorate-issuer-ca, readOnly: true}
             {{- end }}
             - {name: tmp, mountPath: /tmp}
+            {{- with .Values.gateways.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - {name: config, configMap: {name: {{ $name }}}}
         # Without the keys of storage nodes.
@@ -147,6 +152,9 @@ spec:
         - {name: issuer-ca, secret: {secretName: {{ . | quote }}, defaultMode: 0440, items: [{key: ca.crt, path: ca.crt}]}}
         {{- end }}
         - {name: tmp, emptyDir: {}}
+        {{- with .Values.gateways.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -177,6 +185,6 @@ spec:
     {{- end }}
     - from:
         - namespaceSelector:
-            matchLabels: {{- toYaml .Values.networkPolicy.monitoring | nindent 14 }}
+            matchLabels: {{- include "quorate.monitoring" . | nindent 14 }}
       ports: [{port: metrics}]
 {{- end }}

@@ -34,8 +34,14 @@ data:
     {{- toYaml (mergeOverwrite $config .Values.nodes.config) | nindent 4 }}
   start: |
     #!/bin/sh
-    # Nodes of the new cluster know each other; later ones join it.
+    # Starts the node, or runs "quorate node" with the given options, such as --recover-meta.
     n=${QUORATE_NODE_ID##*-}
+    case "$#: $PAUSED_NODES " in 0:*" $n "*)
+      echo "node not started, because nodes.paused lists it node=$QUORATE_NODE_ID"
+      trap 'exit 0' TERM
+      while :; do sleep 1; done
+    esac
+    # Nodes of the new cluster know each other; later ones join it.
     case " {{ join " " .Values.nodes.rejoin }} " in *" $n "*) n=joins ;; esac
     if [ "$n" != joins ] && [ "$n" -lt {{ .Values.nodes.initial }} ]; then
       export QUORATE_PEERS={{ join "," $peers }}
@@ -47,7 +53,7 @@ data:
       [ -e "$token" ] || token=/etc/quorate-keys/cluster.secret
       export QUORATE_JOIN_TOKEN_FILE=$token
     fi
-    exec quorate node --config /etc/quorate/node.yaml
+    exec quorate node --config /etc/quorate/node.yaml "$@"
 ---
 apiVersion: v1
 kind: Service
@@ -83,6 +89,9 @@ spec:
     metadata:
       labels: {{- include "quorate.labels" . | nindent 8 }}
         app.kubernetes.io/component: node
+        {{- with .Values.nodes.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       annotations:
         quorate/config: {{ toJson .Values.nodes.config | sha256sum }}
         {{- with $account.annotations }}
@@ -98,28 +107,26 @@ spec:
       {{- with $accountName }}
       serviceAccountName: {{ . }}
       {{- end }}
+      {{- $affinity := deepCopy (.Values.nodes.affinity | default dict) }}
       {{- if .Values.nodes.spread }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {{- include "quorate.labels" . | nindent 18 }}
-                  app.kubernetes.io/component: node
+      {{- $labels := set (include "quorate.labels" . | fromYaml) "app.kubernetes.io/component" "node" }}
+      {{- $rule := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $labels) }}
+      {{- $anti := $affinity.podAntiAffinity | default dict }}
+      {{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+      {{- $_ := set $affinity "podAntiAffinity" (set $anti $required (append (get $anti $required | default list) $rule)) }}
       {{- end }}
       topologySpreadConstraints:
+        {{- with .Values.nodes.topologySpreadConstraints }}
+        {{- toYaml . | nindent 8 }}
+        {{- else }}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "quorate.labels" . | nindent 14 }}
               app.kubernetes.io/component: node
-      {{- with .Values.nodes.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.nodes.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- end }}
+      {{- include "quorate.scheduling" (dict "part" .Values.nodes "affinity" $affinity) | indent 6 }}
       containers:
         - name: node
           {{- include "quorate.container" (dict "root" . "part" .Values.nodes "successes" 15) | indent 10 }}
@@ -132,6 +139,9 @@ spec:
             - {name: QUORATE_TLS_CERTIFICATE, value: /etc/quorate-keys/$(QUORATE_NODE_ID).pem}
             - {name: QUORATE_TLS_PRIVATE_KEY, value: /etc/quorate-keys/$(QUORATE_NODE_ID).key}
             - {name: QUORATE_NODE_OPTS, value: {{ .Values.nodes.jvm | quote }}}
+            {{- with .Values.nodes.paused }}
+            - {name: PAUSED_NODES, value: {{ join " " . | quote }}}
+            {{- end }}
             {{- with .Values.nodes.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -143,10 +153,16 @@ spec:
             - {name: config, mountPath: /etc/quorate}
             - {name: keys, mountPath: /etc/quorate-keys, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- with .Values.nodes.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - {name: config, configMap: {name: {{ $node }}}}
         - {name: keys, secret: {secretName: {{ .Values.secret }}, defaultMode: 0440}}
         - {name: tmp, emptyDir: {}}
+        {{- with .Values.nodes.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -186,7 +202,7 @@ spec:
       ports: [{port: grpc}]
     - from:
         - namespaceSelector:
-            matchLabels: {{- toYaml .Values.networkPolicy.monitoring | nindent 14 }}
+            matchLabels: {{- include "quorate.monitoring" . | nindent 14 }}
         - podSelector:
             matchLabels: {{- include "quorate.labels" . | nindent 14 }}
               app.kubernetes.io/component: rollout

@@ -41,6 +41,9 @@ spec:
     metadata:
       labels: {{- include "quorate.labels" .root | nindent 8 }}
         app.kubernetes.io/component: rollout
+        {{- with ($values.rollout).podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- with ($values.rollout).annotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -48,12 +51,7 @@ spec:
       {{- include "quorate.pod" .root | indent 6 }}
       serviceAccountName: {{ .name }}
       restartPolicy: Never
-      {{- with $values.nodes.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $values.nodes.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "quorate.scheduling" (dict "part" $values.nodes "affinity" (pick ($values.nodes.affinity | default dict) "nodeAffinity")) | indent 6 }}
       containers:
         - name: rollout
           {{- include "quorate.image" .root | indent 10 }}
@@ -74,19 +72,26 @@ spec:
 {{- end }}
 {{- $pods := dict "apiGroups" (list "") "resourceNames" $names }}
 
+{{- $installed := dict }}
+{{- if .Release.IsUpgrade }}
+{{- $installed = lookup "apps/v1" "StatefulSet" .Release.Namespace $node }}
+{{- end }}
+
+{{- /* An upgrade that begins or ends a pause has no rollout, which would wait in vain for the lost pods. */}}
+{{- $recovers := not (empty .Values.nodes.paused) }}
+{{- with $installed }}
+{{- range (first .spec.template.spec.containers).env }}
+{{- $recovers = or $recovers (eq .name "PAUSED_NODES") }}
+{{- end }}
+{{- end }}
 {{- $job := printf "%s-rollout" .Release.Name }}
-{{- include "quorate.rollout" (dict "root" . "name" $job "events" "post-upgrade,post-rollback"
+{{- include "quorate.rollout" (dict "root" . "name" $job "events" (ternary "post-rollback" "post-upgrade,post-rollback" $recovers)
   "args" (list "--job" $job $node)
   "rules" (list
     (dict "verbs" (list "get") "apiGroups" (list "batch") "resources" (list "jobs") "resourceNames" (list $job))
     (merge (dict "verbs" (list "get")) $set)
     (merge (dict "verbs" (list "get") "resources" (list "pods")) $pods)
     (merge (dict "verbs" (list "create") "resources" (list "pods/eviction")) $pods))) }}
-
-{{- $installed := dict }}
-{{- if .Release.IsUpgrade }}
-{{- $installed = lookup "apps/v1" "StatefulSet" .Release.Namespace $node }}
-{{- end }}
 
 {{- /*
 A rollback renders nothing: it runs the hooks that are stored with its target. So every revision has this hook, with its own number of

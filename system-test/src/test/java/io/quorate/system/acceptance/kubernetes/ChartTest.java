@@ -24,6 +24,8 @@ import org.yaml.snakeyaml.Yaml;
 
 /** The chart renders objects that Kubernetes' API accepts, and rejects harmful values. */
 final class ChartTest {
+  private static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+
   /** Their values, by what they are. */
   static Set<Map.Entry<String, Map<String, Object>>> clusters() {
     return Map.<String, Map<String, Object>>of(
@@ -127,6 +129,10 @@ final class ChartTest {
     "nodes.replica, 5, replica",
     "gateway.replicas, 5, gateway",
     "nodes.resources.limit.memory, 1Gi, limit",
+    "nodes.paused[0], 3, nodes.paused has 3",
+    "nodes.extraVolumes[0].name, data, the name of another volume",
+    "nodes.extraVolumeMounts[0].name, backups, there is no such volume",
+    "gateways.podLabels.app\\.kubernetes\\.io/component, node, selects its pods",
     "nodes.rejoin[0], 3, nodes.rejoin has 3"
   })
   void wrongValuesAreRejected(String key, String value, String message) {
@@ -210,6 +216,65 @@ final class ChartTest {
     JsonNode secret = secretAt(pod, authority.getParent().toString());
     assertThat(secret.path("secretName").asText()).isEqualTo("corp-ca");
     assertThat(secret.findValuesAsText("path")).containsExactly(authority.getFileName().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nodes, StatefulSet, quorate-node", "gateways, Deployment, quorate-gateway"})
+  void theUsualValuesReachThePods(String part, String kind, String name) {
+    Chart chart =
+        Chart.render(
+            Map.ofEntries(
+                Map.entry("podSecurityContext.runAsUser", 7),
+                Map.entry("containerSecurityContext.readOnlyRootFilesystem", false),
+                Map.entry(part + ".podLabels.team", "storage"),
+                Map.entry(part + ".priorityClassName", "high"),
+                Map.entry(part + ".affinity.podAffinity." + REQUIRED + "[0].topologyKey", "room"),
+                Map.entry(part + ".topologySpreadConstraints[0].topologyKey", "rack"),
+                Map.entry(part + ".extraVolumes[0].name", "more"),
+                Map.entry(part + ".extraVolumes[0].secret.secretName", "other"),
+                Map.entry(part + ".extraVolumeMounts[0].name", "more"),
+                Map.entry(part + ".extraVolumeMounts[0].mountPath", "/more")));
+    JsonNode template = tree(chart, kind, name).at("/spec/template");
+    JsonNode pod = template.path("spec");
+
+    assertThat(template.at("/metadata/labels/team").asText()).isEqualTo("storage");
+    assertThat(pod.path("securityContext").toString())
+        .contains("\"runAsUser\":7", "\"fsGroup\":10001");
+    assertThat(pod.findValuesAsText("readOnlyRootFilesystem")).containsExactly("false");
+    assertThat(pod.path("priorityClassName").asText()).isEqualTo("high");
+    assertThat(pod.path("affinity").findValuesAsText("topologyKey")).contains("room");
+    assertThat(pod.path("topologySpreadConstraints").findValuesAsText("topologyKey"))
+        .containsExactly("rack");
+    assertThat(secretAt(pod, "/more").path("secretName").asText()).isEqualTo("other");
+  }
+
+  @Test
+  void aFurtherAntiAffinityKeepsTheNodesApart() {
+    String rule = "nodes.affinity.podAntiAffinity." + REQUIRED + "[0].topologyKey";
+    JsonNode affinity = nodePod(Chart.render(Map.of(rule, "rack"))).path("affinity");
+    assertThat(affinity.findValuesAsText("topologyKey"))
+        .containsExactly("rack", "kubernetes.io/hostname");
+  }
+
+  @Test
+  void openShiftAssignsTheIds() {
+    assertThat(Chart.render(Map.of("openShift", true)).objects().toString())
+        .contains("runAsNonRoot=true")
+        .doesNotContain("10001");
+  }
+
+  @Test
+  void monitoringLabelsReplaceTheDefault() {
+    Chart chart = Chart.render(Map.of("networkPolicy.monitoring.team", "obs"));
+    assertThat(tree(chart, "NetworkPolicy", "quorate-node").findPath("namespaceSelector"))
+        .hasToString("{\"matchLabels\":{\"team\":\"obs\"}}");
+  }
+
+  @Test
+  void noProbeKillsAPausedPod() {
+    assertThat(nodePod(Chart.render(Map.of("nodes.paused[0]", 0))).toString())
+        .contains("readinessProbe")
+        .doesNotContain("startupProbe", "livenessProbe");
   }
 
   private static JsonNode secretAt(JsonNode pod, String directory) {

@@ -35,13 +35,27 @@ final class ControlPlane {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final Path directory = Distribution.find().workDirectory("control-plane");
+  private final Path directory;
   private final Deque<Process> processes = new ArrayDeque<>();
   private final String token = UUID.randomUUID().toString();
   private int port;
   private HttpClient http;
 
+  ControlPlane(Path directory) {
+    this.directory = directory;
+  }
+
   void start() throws Exception {
+    startControllers("");
+  }
+
+  /** Also creates the pods of deployments, binds claims to volumes, and schedules pods. */
+  void startWithScheduler() throws Exception {
+    startControllers(",deployment,replicaset,persistentvolume-binder,pvc-protection");
+    run("kube-scheduler", "--kubeconfig=kubeconfig --secure-port=0 --leader-elect=false");
+  }
+
+  private void startControllers(String further) throws Exception {
     Distribution.deleteTree(directory);
     Files.createDirectories(directory);
     String etcd = "http://127.0.0.1:" + ReservedPort.next();
@@ -64,12 +78,14 @@ final class ControlPlane {
         Await.PATIENCE,
         () -> {
           http = HttpClient.newBuilder().sslContext(CaFile.sslContext(certificate())).build();
-          return call("GET", "/api/v1/namespaces/default", "");
+          // The controller manager exits if the server is not healthy within ten seconds.
+          return send("GET", "/readyz", "");
         });
     run(
         "kube-controller-manager",
         "--kubeconfig=kubeconfig --secure-port=0 --leader-elect=false"
-            + " --controllers=statefulset,disruption,job,serviceaccount,garbagecollector");
+            + " --controllers=statefulset,disruption,job,serviceaccount,garbagecollector"
+            + further);
   }
 
   void stop() throws InterruptedException {
@@ -92,6 +108,11 @@ final class ControlPlane {
 
   /** Calls the API as an administrator; a PATCH is a merge patch. */
   JsonNode call(String method, String path, String body) throws IOException, InterruptedException {
+    return JSON.readTree(send(method, path, body));
+  }
+
+  private String send(String method, String path, String body)
+      throws IOException, InterruptedException {
     String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
     HttpResponse<String> response =
         http.send(
@@ -104,7 +125,7 @@ final class ControlPlane {
     if (response.statusCode() >= 300) {
       throw new IOException(method + " " + path + ": " + response.body());
     }
-    return JSON.readTree(response.body());
+    return response.body();
   }
 
   /** Runs Helm with arguments that are separated by spaces. */

@@ -2,10 +2,12 @@ package io.quorate.system.acceptance.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
 import io.quorate.testreport.LongTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfSystemProperty(named = ControlPlane.PROGRAMS, matches = ".+")
 final class HelmUpgradeIT {
   private static final String RELEASED_COMMIT = "73c84f75";
-  private static final ControlPlane PLANE = new ControlPlane();
+  private static final String RELEASE_0_6_0 = "59638d46";
+  private static final ControlPlane PLANE =
+      new ControlPlane(Distribution.find().workDirectory("control-plane"));
 
   private static Path releasedChart;
   private static int namespaces;
@@ -43,18 +47,23 @@ final class HelmUpgradeIT {
   @BeforeAll
   static void startControlPlane() throws Exception {
     PLANE.start();
+    releasedChart = chartOf(RELEASED_COMMIT);
+  }
+
+  private static Path chartOf(String commit) throws Exception {
+    Path directory = Files.createDirectories(PLANE.directory().resolve(commit));
     Command.run(
             List.of(
                 "sh",
                 "-c",
                 "git -C \"$0\" archive $1 deploy/kubernetes | tar -x -C \"$2\"",
                 Distribution.find().root().toString(),
-                RELEASED_COMMIT,
-                PLANE.directory().toString()),
+                commit,
+                directory.toString()),
             Map.of(),
             Await.PATIENCE)
         .orFail();
-    releasedChart = PLANE.directory().resolve("deploy/kubernetes");
+    return directory.resolve("deploy/kubernetes");
   }
 
   @AfterAll
@@ -160,6 +169,51 @@ final class HelmUpgradeIT {
     kubelet.placement = "revision 3\nquorate-node-3\n";
     PLANE.helm(shrink).orFail();
     awaitPods("old old old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--reuse-values", "--reset-then-reuse-values"})
+  void releasedValuesGiveTheSamePodsAndPolicies(String reuse) throws Exception {
+    install(
+        chartOf(RELEASE_0_6_0),
+        "--set image.tag=old,cluster.name=eu,nodes.storage.size=1024Mi,nodes.rejoin={1}"
+            + ",nodes.nodeSelector.disk=local,gateways.tolerations[0].key=edge");
+    List<JsonNode> before = specs();
+    helm("upgrade", Chart.DIRECTORY, reuse).orFail();
+    assertThat(specs()).isEqualTo(before);
+  }
+
+  @Test
+  void anUpgradeThatWouldBreakPodsLaterIsRejected() throws Exception {
+    install(chartOf(RELEASE_0_6_0), "--set image.tag=old,cluster.name=eu");
+    PLANE.call(
+        "POST",
+        "/api/v1/namespaces/" + namespace + "/secrets",
+        """
+        {"metadata": {"name": "quorate"}, "stringData": {"quorate-node-0.pem": "x"}}""");
+    Map<String, String> errors =
+        Map.of(
+            "cluster.name=us", "cluster.name can't change from eu to us",
+            "nodes.config.cluster.name=us", "cluster.name can't change from eu to us",
+            "nodes.config.node.data_dir=/tmp", "data_dir can't change",
+            "nodes.storage.size=40Gi", "size can't change from 20Gi to 40Gi",
+            "nodes.storage.className=fast", "className can't change",
+            "nodes.replicas=4", "lacks quorate-node-3.pem");
+    for (var error : errors.entrySet()) {
+      assertThat(helm("upgrade", Chart.DIRECTORY, "--reuse-values --set " + error.getKey()).err())
+          .contains(error.getValue());
+    }
+    assertThat(helm("upgrade", Chart.DIRECTORY, "--set image.tag=old").err())
+        .contains("set cluster.name=eu");
+  }
+
+  private List<JsonNode> specs() throws Exception {
+    String apps = "/apis/apps/v1/namespaces/" + namespace;
+    String network = "/apis/networking.k8s.io/v1/namespaces/" + namespace;
+    return List.of(
+        PLANE.call("GET", apps + "/statefulsets/quorate-node", "").path("spec"),
+        PLANE.call("GET", apps + "/deployments/quorate-gateway", "").path("spec"),
+        PLANE.call("GET", network + "/networkpolicies/quorate-node", "").path("spec"));
   }
 
   private void install(Path chart, String options) throws Exception {
