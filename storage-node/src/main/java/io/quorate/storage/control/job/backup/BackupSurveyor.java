@@ -134,7 +134,7 @@ public final class BackupSurveyor {
             : known.hasSucceeded() && known.findings().isEmpty()
                 ? EVERY_MS
                 : WITH_FINDINGS_EVERY_MS;
-    return monotonicMs - known.endedMs() >= Math.max(intervalMs, PAUSE_FACTOR * known.tookMs());
+    return monotonicMs - known.endedMs() >= Math.max(intervalMs, PAUSE_FACTOR * known.usualMs());
   }
 
   /**

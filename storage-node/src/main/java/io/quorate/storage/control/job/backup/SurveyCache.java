@@ -47,7 +47,16 @@ public final class SurveyCache {
       boolean hasSucceeded,
       List<Finding> findings,
       long endedMs,
-      long tookMs) {}
+      long tookMs,
+      long previousTookMs) {
+    /**
+     * What surveys cost. A single slow one, such as during a start or while the store hangs, must
+     * not delay the next for long.
+     */
+    long usualMs() {
+      return Math.min(tookMs, previousTookMs);
+    }
+  }
 
   SurveyCache(
       StoreSurvey survey,
@@ -145,7 +154,7 @@ public final class SurveyCache {
         // A new leader's first survey reads the archive, which can take long, or fail.
         status = survey.ofDamage(cluster.get());
         findings = RestorabilityFindings.of(status, List.of());
-        last = new Result(status, false, findings, beganMs, 0);
+        last = new Result(status, false, findings, beganMs, 0, 0);
       }
       status = survey.ofAll(cluster.get(), isThorough);
       findings = RestorabilityFindings.of(status, lagging.apply(status));
@@ -160,7 +169,13 @@ public final class SurveyCache {
     } finally {
       long endedMs = monotonicMs.getAsLong();
       last =
-          new Result(status, hasSucceeded, findings, endedMs, isThorough ? 0 : endedMs - beganMs);
+          new Result(
+              status,
+              hasSucceeded,
+              findings,
+              endedMs,
+              isThorough ? 0 : endedMs - beganMs,
+              before == null ? 0 : before.tookMs());
     }
   }
 }

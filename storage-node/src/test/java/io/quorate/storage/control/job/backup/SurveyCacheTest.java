@@ -111,6 +111,19 @@ class SurveyCacheTest {
   }
 
   @Test
+  void oneSlowSurveyDoesNotLengthenThePause() {
+    surveys.surveyForHealth();
+    assertThat(surveys.last().orElseThrow().usualMs()).isZero();
+
+    onAccess = name -> monotonicMs.addAndGet(60_000);
+    surveys.surveyForHealth();
+    assertThat(surveys.last().orElseThrow().usualMs()).isEqualTo(3_000);
+
+    surveys.surveyForHealth();
+    assertThat(surveys.last().orElseThrow().usualMs()).isGreaterThan(60_000);
+  }
+
+  @Test
   void healthHasAFailedTestAtOnce() {
     surveys.surveyForHealth();
     recordDamage();
