@@ -191,6 +191,7 @@ record Preflight(Shell shell, MachineFiles files) {
             "--",
             System.getProperty("java.home") + "/bin/java",
             "-XX:TieredStopAtLevel=1",
+            "-Xlog:disable",
             "-cp",
             jar.toString(),
             "io.quorate.storage.node.StoreSummaryMain",
