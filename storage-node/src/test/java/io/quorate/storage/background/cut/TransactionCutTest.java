@@ -89,6 +89,7 @@ class TransactionCutTest {
     return await(
         participant.confirm(
             ConfirmRequest.newBuilder()
+                .setTimeoutMs(60_000)
                 .setTenantId(tenantId)
                 .putRevisions("g1", revision)
                 .addAllCutGroups(cutGroups)
