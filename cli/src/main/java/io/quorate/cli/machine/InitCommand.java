@@ -28,6 +28,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.machine.MachineTokens;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -66,8 +68,10 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       names = "--recovery-file",
       paramLabel = "FILE",
       description =
-          "Where to save the recovery file (default: ./" + RecoveryFile.DEFAULT_NAME + ").")
-  Path recoveryFile = Path.of(RecoveryFile.DEFAULT_NAME);
+          "Where to save the recovery file (default: that of --recover, or ./"
+              + RecoveryFile.DEFAULT_NAME
+              + ").")
+  @Nullable Path namedRecoveryFile;
 
   @Option(
       names = "--recover",
@@ -106,7 +110,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     try (MachineFiles files = MachineFiles.open()) {
       Optional<MachineState> earlier = MachineState.read(files);
       if (options.adopts) {
-        new Adoption(shell, files).registerFirst(options, cluster.authority, recoveryFile);
+        new Adoption(shell, files).registerFirst(options, cluster.authority, recoveryFile());
       } else if (earlier.filter(state -> state.hasReached(Stage.DONE)).isPresent()) {
         confirm(files, earlier.get());
       } else {
@@ -114,6 +118,20 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       }
     }
     return ExitCode.OK;
+  }
+
+  /**
+   * A rebuild updates the file that it has read, unless that is a pipe or on a read-only volume.
+   */
+  private Path recoveryFile() {
+    if (namedRecoveryFile != null) {
+      return namedRecoveryFile;
+    }
+    return recover != null
+            && Files.isRegularFile(recover, LinkOption.NOFOLLOW_LINKS)
+            && Files.isWritable(recover)
+        ? recover
+        : Path.of(RecoveryFile.DEFAULT_NAME);
   }
 
   private Origin origin() {
@@ -176,7 +194,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       backUp(admin);
     }
     shell.say("Saving the recovery file...");
-    RecoveryFile.save(recoveryFile, false, MachineClient.of(files, state), files);
+    RecoveryFile.save(recoveryFile(), false, MachineClient.of(files, state), files);
     summarize(files, first.machine(), user, Preflight.hasStore(shared));
     printJoins(admin);
     first.finish(state);
@@ -190,7 +208,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
             unfinished.orElse(
                 rebuild == null ? ClusterOptions.newSecrets() : rebuild.file().shared()),
             shell);
-    RecoveryFile.requireWritable(recoveryFile, shared);
+    RecoveryFile.requireWritable(recoveryFile(), shared);
     if (rebuild != null) {
       UsageChecks.check(
           Preflight.hasStore(shared),
@@ -277,10 +295,10 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
             .formatted(user, files.path(FirstMachine.PASSWORD)));
     if (!user.equals(ADMIN)) {
       shell.say(
-          "The old users and API keys work again. When you have signed in as one of those users, run: quorate user delete "
-              + user);
+          "The old users and API keys work again. To reset a lost password, run: quorate user password admin --tenant system");
+      shell.say("When you have signed in as one of those users, run: quorate user delete " + user);
     }
-    shell.say(RecoveryFile.advice(recoveryFile));
+    shell.say(RecoveryFile.advice(recoveryFile()));
     if (!hasStore) {
       shell.say(
           "warning: the cluster has no backups, so it can't be rebuilt if its machines are lost; see \"Set up a store\" in docs/operating/BACKUP.md");

@@ -3,6 +3,7 @@ package io.quorate.cli.machine;
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayOptions;
@@ -141,10 +142,12 @@ public final class MachineCommand extends CommandGroup {
   void remove(
       @Mixin GatewayOptions options,
       @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun,
       @Parameters(paramLabel = "MACHINE", description = "Its name.") String name) {
     Admin admin = options.admin();
-    confirmation.ask(
+    dryRun.confirm(
         shell,
+        confirmation,
         "The servers of " + name + " will stop working when their certificates expire.",
         name);
     MachineInfo removed = admin.call(new RemoveMachine(name));

@@ -244,6 +244,9 @@ final class JobRunnerTest {
     FieldDescriptor field = CatalogChange.getDescriptor().findFieldByNumber(kind.getNumber());
     CatalogChange.Builder change = CatalogChange.newBuilder();
     change.setField(field, change.getField(field));
+    if (change.hasMachine()) {
+      change.getMachineBuilder().setRemove("h1");
+    }
     Administration.Decision decision =
         new Administration(1, MasterKeySource.NONE, 1)
             .decide(cluster.catalog.records, change.build(), MapCatalog.NOW_MS);

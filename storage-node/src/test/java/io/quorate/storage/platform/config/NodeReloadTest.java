@@ -62,8 +62,13 @@ class NodeReloadTest {
   void exactlyTheReloadableNumbersChange(Setting setting) throws IOException {
     long other =
         setting.initial().equals(Long.toString(setting.max())) ? setting.min() : setting.max();
-    NodeConfig before = live.get();
-    NodeConfig next = NodeConfigFile.read(write(setting.key() + ": " + other), Map.of());
+    String needed =
+        setting.key().startsWith("authority.")
+            ? "authority.key_file: secret\ntls: {certificate: secret, private_key: secret, ca: secret}\n"
+            : "";
+    NodeConfig before =
+        needed.isEmpty() ? live.get() : NodeConfigFile.read(write(needed), Map.of());
+    NodeConfig next = NodeConfigFile.read(write(needed + setting.key() + ": " + other), Map.of());
 
     assertThat(before.reloadedFrom(next, before.settings()).equals(before))
         .isEqualTo(!setting.isReloadable());
