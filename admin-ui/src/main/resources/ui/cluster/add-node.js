@@ -81,7 +81,7 @@ class AddNode extends Dialog {
     this.made = null;
     /** @type {boolean | null} null until the cluster has replied */
     this.hasMachines = null;
-    /** @type {{created: Api['MachineTokenInfo'], nodeIds: string[]} | null} with the nodes from before */
+    /** @type {{created: Api['MachineToken'], nodeIds: string[]} | null} with the nodes from before */
     this.token = null;
   }
 

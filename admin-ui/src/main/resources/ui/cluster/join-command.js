@@ -16,7 +16,7 @@ export function joinFields() {
     >`;
 }
 
-/** @param {Api['MachineTokenInfo']} created @param {string | undefined} joined the node that has appeared since */
+/** @param {Api['MachineToken']} created @param {string | undefined} joined the node that has appeared since */
 export function joinSteps(created, joined) {
   const command = `quorate join ${created.token}`;
   return html`<p>
