@@ -52,7 +52,7 @@ record Adoption(Shell shell, MachineFiles files) {
             HostPort.parse(
                 settings.getOrDefault(
                     "node.advertise", settings.getOrDefault("peers." + nodeId, listen)));
-        if (Set.of("0.0.0.0", "::").contains(advertised.host())) {
+        if (HostPort.isWildcard(advertised.host())) {
           advertised =
               new HostPort(
                   options.address == null ? MachineOptions.ownAddress(gateways) : options.address,
@@ -148,14 +148,12 @@ record Adoption(Shell shell, MachineFiles files) {
       throws IOException, InterruptedException {
     shell.say("Checking this machine...");
     Optional<MachineState> earlier = MachineState.read(files);
-    earlier
-        .filter(state -> state.origin() != Origin.ADOPT && !state.hasReached(Stage.DONE))
-        .ifPresent(
-            state -> {
-              throw CliException.conflict(
-                  state.origin().command
-                      + " has begun to set up this machine; repeat that command");
-            });
+    if (earlier.filter(MachineState::isWritingFiles).isPresent()
+        && files.journal().foreignPath().isEmpty()) {
+      throw CliException.conflict(
+          earlier.get().origin().command
+              + " has begun to set up this machine; repeat that command");
+    }
     Machine machine = describe(options, List.of());
     if (!machine.has(ServerKind.NODE) || !machine.has(ServerKind.GATEWAY)) {
       throw CliException.conflict(
@@ -174,12 +172,13 @@ record Adoption(Shell shell, MachineFiles files) {
     shell.say("Registering this machine...");
     MachineState state =
         earlier
+            .filter(known -> !known.isWritingFiles())
             .orElseGet(
                 () ->
                     MachineState.begun(
                         Origin.ADOPT,
                         machine,
-                        MachineKey.generate(),
+                        earlier.map(MachineState::key).orElseGet(MachineKey::generate),
                         "",
                         List.of(machine.at(ServerKind.GATEWAY).advertised())))
             .save(files);

@@ -7,15 +7,16 @@ import io.quorate.cli.machine.MachineState.Stage;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.SharedConfiguration;
-import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.machine.SharedFile;
 import io.quorate.proto.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Founds a cluster on this machine. Until the node has data, a repetition starts from nothing;
@@ -34,6 +35,8 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
     Preflight preflight = new Preflight(shell, files);
     if (earlier.isEmpty()) {
       preflight.requireUnused();
+    } else if (earlier.get().isWritingFiles()) {
+      files.journal().requireOnlyOwnWrites();
     }
     boolean hasData = files.hasData();
     boolean hasGateway = ServerUnits.isActive(ServerKind.GATEWAY);
@@ -103,9 +106,16 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
       files.write(ServerConfigs.ADMIN_HASH, Passwords.hash(password) + "\n");
       files.write(ServerConfigs.JOIN_TOKEN, "none\n");
     }
-    MachineAuthority authority = files.authority();
-    for (ServerKind server : ServerKind.values()) {
-      new ServerCertificates(files, machine).issue(server, authority, List.of(), FIRST_LIFETIME);
+    ServerCertificates certificates = new ServerCertificates(files, machine);
+    certificates.completeReplacements();
+    if (!files.hasData() || certificates.areDue(Instant.now())) {
+      List<String> gatewayHosts =
+          Stream.of(shared.getSettingsOrDefault("authority.gateway_hosts", "").split(",", -1))
+              .map(String::strip)
+              .filter(host -> !host.isEmpty())
+              .toList();
+      certificates.issue(ServerKind.NODE, files.authority(), List.of(), FIRST_LIFETIME);
+      certificates.issue(ServerKind.GATEWAY, files.authority(), gatewayHosts, FIRST_LIFETIME);
     }
     configs.writeMembers(shared, zone, List.of());
   }
@@ -115,6 +125,7 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
       throws IOException, InterruptedException {
     ServerUnits units = new ServerUnits(files, machine);
     MachineState state = begun;
+    files.journal().beforeStart();
     // The servers of an interrupted command may have other settings.
     ServerUnits.stopAll();
     if (!state.hasReached(Stage.FOUNDED)) {

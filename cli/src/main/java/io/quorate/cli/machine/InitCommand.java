@@ -22,7 +22,6 @@ import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Role;
-import io.quorate.proto.backup.StoreSummary;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -89,7 +88,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       names = "--at",
       paramLabel = "TIME",
       description =
-          "With --backup: the time to restore, or \"backup\" for its own (default: the latest archived time).")
+          "With --recover: a time after --backup, or \"backup\" to use no archive (default: the latest archived time).")
   @Nullable String at;
 
   @Option(
@@ -101,9 +100,11 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
   @Override
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(
-        recover != null || (backup == null && !joinsFirst),
-        "--backup and --join-first need --recover");
-    UsageChecks.check(at == null || backup != null, "--at needs a --backup from before that time");
+        recover != null || (backup == null && at == null && !joinsFirst),
+        "--backup, --at and --join-first need --recover");
+    UsageChecks.check(
+        at == null || at.equals(Rebuild.AT_BACKUP) || backup != null,
+        "--at needs a --backup from before that time");
     UsageChecks.check(
         !options.adopts || (recover == null && !cluster.changesSettings()),
         "--adopt keeps the cluster's settings, so it takes only --authority and --recovery-file");
@@ -168,10 +169,12 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
             options.zone);
     MachineState state = first.check(origin(), earlier);
     SharedConfiguration shared = configuration(first, rebuild);
+    Optional<RestoreCluster> restore =
+        Preflight.hasStore(shared)
+            ? new StoreCheck(shell, files, first.machine()).run(state, shared, rebuild)
+            : Optional.empty();
     shell.say("Writing the keys and the configuration...");
     first.writeFiles(state, shared);
-    Optional<RestoreCluster> restore =
-        Preflight.hasStore(shared) ? checkStore(files, state, shared, rebuild) : Optional.empty();
     state = first.start(state, shared);
     String user =
         rebuild == null
@@ -219,29 +222,6 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       }
     }
     return shared;
-  }
-
-  /** Returns the restore that a rebuild still has to run. */
-  private Optional<RestoreCluster> checkStore(
-      MachineFiles files, MachineState state, SharedConfiguration shared, @Nullable Rebuild rebuild)
-      throws IOException, InterruptedException {
-    shell.say("Checking the backup store...");
-    if (shared.containsSettings("backup.directory")) {
-      Preflight.checkStoreDirectory(shared.getSettingsOrThrow("backup.directory"));
-    }
-    Preflight preflight = new Preflight(shell, files);
-    StoreSummary store = preflight.readStore(shared);
-    if (!files.hasData()) {
-      if (rebuild != null) {
-        rebuild.requireArchiveStopped(store, shared, preflight);
-      } else if (store.hasBackups()) {
-        throw CliException.conflict(
-            "the store has backups of another cluster; choose another prefix or directory, or rebuild that cluster with --recover");
-      }
-    }
-    return rebuild == null || state.hasReached(Stage.RESTORED)
-        ? Optional.empty()
-        : Optional.of(rebuild.plan(store, state.clusterId()));
   }
 
   /**

@@ -130,7 +130,7 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
         options.adopts
             ? Optional.of(new Adoption(shell, files).describe(options, token.getGatewaysList()))
             : earlier
-                .filter(state -> state.hasReached(Stage.DONE) || state.origin() == Origin.ADOPT)
+                .filter(state -> !state.isWritingFiles())
                 .map(MachineState::machine)
                 .map(
                     known ->
@@ -139,6 +139,8 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
                             : new Machine(known.name(), options.hosts, known.servers()));
     if (earlier.isEmpty() && configured.isEmpty()) {
       new Preflight(shell, files).requireUnused();
+    } else if (configured.isEmpty()) {
+      files.journal().requireOnlyOwnWrites();
     }
     Machine machine =
         configured.isPresent()

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -29,7 +28,7 @@ record Machine(String name, List<String> hosts, Map<ServerKind, Addresses> serve
                   ? "http://" + bound
                   : "https://"
                       + new HostPort(
-                          Set.of("0.0.0.0", "::").contains(bound.host())
+                          HostPort.isWildcard(bound.host())
                               ? HostPort.parse(advertised).host()
                               : bound.host(),
                           bound.port()))

@@ -84,7 +84,7 @@ public final class MachineCommand extends CommandGroup {
 
   @Command(
       name = "tokens",
-      header = "List the recent tokens, and who has used them.",
+      header = "List the recent tokens, and which machines have used them.",
       footer = "  quorate machine tokens")
   void tokens(@Mixin ResultOptions options) {
     options.print(tokenTable(), options.admin().call(new ListMachineTokens()));

@@ -10,6 +10,7 @@ import io.quorate.proto.machine.SharedFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -28,6 +29,7 @@ final class MachineFiles implements AutoCloseable {
   static final String START_OVER =
       "to discard this machine's data and keys, see \"Start over\" in docs/operating/INSTALL.md";
 
+  private static final String SCRATCH = ".check";
   private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
 
   /** What a new volume has, and what a node leaves before it has any data. */
@@ -70,6 +72,28 @@ final class MachineFiles implements AutoCloseable {
     return files;
   }
 
+  /** Opens an empty directory that the servers' user can read, for a trial of a configuration. */
+  MachineFiles openScratch() throws IOException {
+    deleteScratch();
+    share(Files.createDirectory(path(SCRATCH)), "rwxr-x---");
+    return new MachineFiles(root, path(SCRATCH));
+  }
+
+  void deleteScratch() throws IOException {
+    if (Files.isDirectory(path(SCRATCH), LinkOption.NOFOLLOW_LINKS)) {
+      try (Stream<Path> entries = Files.list(path(SCRATCH))) {
+        for (Path entry : entries.toList()) {
+          Files.delete(entry);
+        }
+      }
+      Files.delete(path(SCRATCH));
+    }
+  }
+
+  SetUpJournal journal() {
+    return new SetUpJournal(this);
+  }
+
   Path path(String name) {
     return directory.resolve(name);
   }
@@ -110,13 +134,18 @@ final class MachineFiles implements AutoCloseable {
 
   /** Writes a file that the servers can read, through the directory's group. */
   void write(String name, String content) throws IOException {
+    journal().beforeWrite(name, content);
     Path staged = path(name + ".tmp");
     PrivateFiles.write(staged, content);
-    PosixFileAttributeView attributes =
-        Files.getFileAttributeView(staged, PosixFileAttributeView.class);
-    attributes.setGroup(Files.readAttributes(directory, PosixFileAttributes.class).group());
-    attributes.setPermissions(PosixFilePermissions.fromString("rw-r-----"));
+    share(staged, "rw-r-----");
     rename(name + ".tmp", name);
+  }
+
+  private void share(Path file, String permissions) throws IOException {
+    PosixFileAttributeView attributes =
+        Files.getFileAttributeView(file, PosixFileAttributeView.class);
+    attributes.setGroup(Files.readAttributes(directory, PosixFileAttributes.class).group());
+    attributes.setPermissions(PosixFilePermissions.fromString(permissions));
   }
 
   void writePrivate(String name, String content) throws IOException {

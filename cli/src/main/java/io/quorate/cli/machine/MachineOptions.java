@@ -96,7 +96,7 @@ final class MachineOptions {
         .forEach(
             text ->
                 UsageChecks.check(
-                    MachineNames.isHost(text) && !Set.of("0.0.0.0", "::").contains(text),
+                    MachineNames.isHost(text) && !HostPort.isWildcard(text),
                     "\"" + text + "\" is not a machine's DNS name or IP address"));
     Stream.of(port, metricsPort, nodePort, nodeMetricsPort)
         .forEach(number -> UsageChecks.check("a port", number, 1_024, 65_535));

@@ -80,6 +80,11 @@ record MachineState(
     return stage.compareTo(other) >= 0;
   }
 
+  /** Whether a repetition of the command writes the keys and the configuration again. */
+  boolean isWritingFiles() {
+    return stage != Stage.DONE && origin != Origin.ADOPT;
+  }
+
   MachineState at(Stage next) {
     return new MachineState(format, origin, next, machine, key, tokenId, clusterId, gateways);
   }
@@ -97,7 +102,13 @@ record MachineState(
   }
 
   MachineState save(MachineFiles files) throws IOException {
+    if (isWritingFiles()) {
+      files.journal().begin();
+    }
     files.writePrivate(FILE, VersionedJson.format(this));
+    if (!isWritingFiles()) {
+      files.journal().end();
+    }
     return this;
   }
 }

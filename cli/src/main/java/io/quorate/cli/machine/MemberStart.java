@@ -1,21 +1,21 @@
 package io.quorate.cli.machine;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
-import io.quorate.cli.cluster.JobWait;
 import io.quorate.cli.context.SavedSessions;
 import io.quorate.client.Admin;
-import io.quorate.client.admin.JobInfo;
-import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.client.admin.MemberRequests.RejoinNode;
 import io.quorate.internal.v1.MachineReply;
+import io.quorate.internal.v1.MachineRequest;
+import io.quorate.internal.v1.RejoinState;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.job.MembershipJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Starts the servers of a machine that has joined, and waits until the cluster can rely on them.
@@ -35,6 +35,7 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
       ServerUnits.systemctl(
           units.isReady(ServerKind.NODE) ? "reload" : "restart", ServerKind.NODE.unit());
     }
+    files.journal().beforeStart();
     units.start();
     units.enableRenewals();
     if (machine.has(ServerKind.GATEWAY)) {
@@ -53,6 +54,7 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
       rejoin(units, admin);
     }
     units.awaitAll();
+    awaitReplicas();
     String growth = awaitGrowth();
     shell.say(
         "\n%s has joined the cluster%s.%s"
@@ -83,14 +85,29 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
     units.await(ServerKind.NODE, () -> canRejoin(admin.get()));
     if (!units.isReady(ServerKind.NODE)) {
       var unused = admin.get().call(new RejoinNode(name, false, null, null));
+      awaitReplicas();
     }
-    for (JobInfo job : admin.get().call(new ListJobs())) {
-      if (!job.hasEnded()
-          && job.kind().equals(MembershipJob.REJOIN)
-          && job.target().equals("node/" + name)) {
-        shell.say("Copying the replicas to the new disk...");
-        new JobWait(shell, admin.get()).requireOk(job, "See: quorate cluster health");
-      }
+  }
+
+  /** A node is ready before it has its replicas. The job has a deadline of its own. */
+  private void awaitReplicas() throws InterruptedException {
+    RejoinState job = client.status().getRejoin();
+    long jobId = job.getJobId();
+    if (jobId == 0) {
+      return;
+    }
+    shell.say("Copying the replicas to the new disk, as job %s...".formatted(jobId));
+    while (job.getJobId() == jobId && job.getResult().isEmpty()) {
+      TimeUnit.SECONDS.sleep(1);
+      job =
+          client
+              .call(MachineClient.request(MachineRequest.Action.STATUS).setRejoinJobId(jobId))
+              .getRejoin();
+    }
+    if (!job.getResult().equals("ok")) {
+      throw CliException.error(
+          "job %s has not copied all replicas; see quorate job show %1$s and quorate cluster health"
+              .formatted(jobId));
     }
   }
 

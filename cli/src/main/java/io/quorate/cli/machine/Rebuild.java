@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nullable String at) {
   static final String AT_BACKUP = "backup";
+
+  private static final int MAX_NAMED_BACKUPS = 20;
 
   /** How late a running cluster's next file of the archive may be. */
   private static final long ARCHIVE_DELAY_MS = 20_000;
@@ -48,10 +51,7 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
       throws IOException, InterruptedException {
     String clusterId = choose(before, "").clusterId();
     long endMs = before.archivedUntilMs().getOrDefault(clusterId, 0L);
-    String interval = shared.getSettingsOrDefault("backup.archive_interval_ms", "1m");
-    long periodMs =
-        TimeSpan.parseMs(interval.matches("[0-9]+") ? interval + "ms" : interval).orElse(60_000)
-            + ARCHIVE_DELAY_MS;
+    long periodMs = archiveIntervalMs(shared, "1m") + ARCHIVE_DELAY_MS;
     long waitMs = Math.min(periodMs, endMs + periodMs - System.currentTimeMillis());
     if (waitMs > 0) {
       shell.say(
@@ -62,6 +62,21 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
         throw stillRuns("it writes to the backup store");
       }
     }
+  }
+
+  private static long archiveIntervalMs(SharedConfiguration shared, String ifAbsent) {
+    String interval = shared.getSettingsOrDefault("backup.archive_interval_ms", ifAbsent);
+    return TimeSpan.parseMs(interval.matches("[0-9]+") ? interval + "ms" : interval).orElse(60_000);
+  }
+
+  private static String newestBackups(StoreSummary store) {
+    return store.clusterBackups().stream()
+        .limit(MAX_NAMED_BACKUPS)
+        .map(
+            backup ->
+                "\n  %s of %s, cluster %s"
+                    .formatted(backup.backupId(), backup.createdAt(), backup.clusterId()))
+        .collect(Collectors.joining());
   }
 
   private static CliException stillRuns(String evidence) {
@@ -85,7 +100,12 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
         store.archivedUntilMs().getOrDefault(backup.clusterId(), 0L)
             > Instant.parse(Objects.requireNonNullElse(backup.stateAt(), backup.createdAt()))
                 .toEpochMilli();
-    if (!hasArchive) {
+    if (!hasArchive && archiveIntervalMs(file.shared(), "0") > 0) {
+      throw CliException.conflict(
+          "the cluster had an archive, but the store has none after the backup of "
+              + backup.createdAt()
+              + ". If the store is a copy, complete it. To rebuild without any later writes, add --at backup");
+    } else if (!hasArchive) {
       shell.say(
           "warning: the store has no archived changes after the backup of "
               + backup.createdAt()
@@ -108,12 +128,13 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
                 () ->
                     CliException.notFound(
                         "the store has no cluster backup%s; if the store has moved, give --backup-store"
-                            .formatted(namedBackup == null ? "" : " " + namedBackup)));
+                                .formatted(namedBackup == null ? "" : " " + namedBackup)
+                            + newestBackups(store)));
     if (namedBackup == null && !chosen.clusterId().equals(file.clusterId())) {
       throw CliException.conflict(
           ("the store's newest backup, %s, is of another cluster than the recovery file. If that cluster was rebuilt from this one, add --backup %1$s."
-                  + " To list the others, run: quorate backup list --config /etc/quorate/node.yaml")
-              .formatted(chosen.backupId()));
+                  + " The newest backups are:%2$s")
+              .formatted(chosen.backupId(), newestBackups(store)));
     }
     if (Instant.now().isBefore(Instant.parse(chosen.createdAt()))) {
       throw CliException.conflict(

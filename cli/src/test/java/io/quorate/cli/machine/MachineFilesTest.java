@@ -238,6 +238,40 @@ final class MachineFilesTest {
   }
 
   @Test
+  void aRebuildWithoutTheExpectedArchiveNeedsConsent() throws IOException {
+    RecoveryFile file =
+        RecoveryFile.read(
+            Files.writeString(
+                root.resolve("recovery"),
+                RECOVERY_FILE
+                    .replace("cluster.name", "backup.archive_interval_ms")
+                    .replace("prod", "1m")));
+    StoreSummary store = new StoreSummary(List.of(backup("a", "old", 2020)), true, Map.of());
+
+    assertThatThrownBy(() -> new Rebuild(shell, file, null, null).plan(store, ""))
+        .hasMessageContaining("--at backup");
+    assertThat(new Rebuild(shell, file, null, Rebuild.AT_BACKUP).plan(store, ""))
+        .isEqualTo(new RestoreCluster("a", null, "high"));
+  }
+
+  @Test
+  void theJournalKnowsItsOwnWritesAlsoAfterAnInterruptedOne() throws IOException {
+    SetUpJournal journal = files.journal();
+    journal.begin();
+    files.write("node.yaml", "first");
+    journal.beforeWrite("node.yaml", "second");
+    journal.beforeWrite("node.yaml", "third");
+    assertThat(journal.foreignPath()).isEmpty();
+
+    Files.createDirectories(files.dataDirectory().resolve("groups"));
+    assertThat(journal.foreignPath()).contains(files.dataDirectory());
+    journal.beforeStart();
+    assertThat(journal.foreignPath()).isEmpty();
+    Path edited = Files.writeString(files.path("node.yaml"), "by hand");
+    assertThat(journal.foreignPath()).contains(edited);
+  }
+
+  @Test
   void theStoresVariablesOverrideEarlierValuesButTheirAbsenceDoesNot() throws IOException {
     SharedConfiguration earlier =
         shared.toBuilder()

@@ -34,6 +34,11 @@ public record HostPort(String host, int port) {
     }
   }
 
+  /** Whether a host stands for all addresses of the machine that listens on it. */
+  public static boolean isWildcard(String host) {
+    return host.equals("0.0.0.0") || host.equals("::");
+  }
+
   /** Whether only this machine can reach it. Resolves the host's name. */
   public boolean isLoopback() {
     try {

@@ -159,7 +159,8 @@ public final class MachineService implements Service {
           reply
               .setRecoveryFingerprint(authority.recoveryFingerprint())
               .setShared(authority.shared(true));
-      case STATUS, CONFIRM_EXPORT, UNRECOGNIZED -> {}
+      case STATUS -> reply.setRejoin(decided.getRejoin());
+      case CONFIRM_EXPORT, UNRECOGNIZED -> {}
     }
     return reply.setTimeMs(nowMs.getAsLong()).build();
   }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ final class MachinesIT {
   private static final String SYSTEMCTL =
       """
       #!/bin/bash
+      [[ -z $FAILS || $* != *"$FAILS"* ]] || exit 1
       runs() { [ -f "$HOME/$1.pid" ] && grep -qs '^State:.[^Z]' "/proc/$(cat "$HOME/$1.pid")/status"; }
       for server in node gateway; do
         [[ $* = *quorate-$server* ]] || continue
@@ -57,7 +59,7 @@ final class MachinesIT {
     Files.setPosixFilePermissions(
         Files.writeString(home.resolve("systemctl"), SYSTEMCTL),
         PosixFilePermissions.fromString("rwx------"));
-    for (String machine : List.of("a", "b")) {
+    for (String machine : List.of("a", "b", "c")) {
       Files.createDirectories(home.resolve(machine + "/etc/quorate"));
       Files.createDirectories(home.resolve(machine + "/var/lib/quorate"));
     }
@@ -65,7 +67,7 @@ final class MachinesIT {
 
   @AfterEach
   void stopServers() throws Exception {
-    for (String machine : List.of("b", "a")) {
+    for (String machine : List.of("c", "b", "a")) {
       on(machine, "systemctl stop quorate-node quorate-gateway").orFail();
     }
   }
@@ -97,6 +99,66 @@ final class MachinesIT {
 
     on("a", "quorate machine remove b --yes").orFail();
     assertThat(on("b", "quorate machine renew --force").exitCode()).isEqualTo(ExitCode.NOT_ALLOWED);
+  }
+
+  @Test
+  void aRepeatedInitKeepsWhatSomebodyElseHasWritten() throws Exception {
+    String init = "FAILS=start quorate init" + options("a");
+    assertThat(on("a", init).err()).contains("systemctl start");
+    Path key = Files.writeString(home.resolve("a/etc/quorate/master.key"), "by hand");
+
+    assertThat(on("a", init).err()).contains("master.key", "nothing was changed");
+    assertThat(key).hasContent("by hand");
+  }
+
+  @Test
+  void aRepeatedInitWithABadStoreChangesNothing() throws Exception {
+    String init = "quorate init --groups 1 --gateway-host kv.example" + options("a");
+    assertThat(on("a", "FAILS=timer " + init).err()).contains("quorate-renew.timer");
+    String files = "sha256sum etc/quorate/*";
+    String before = on("a", files).orFail().out();
+
+    assertThat(on("a", init + " --backup-store /no/such/store").exitCode())
+        .isEqualTo(ExitCode.NOT_FOUND);
+    assertThat(on("a", files).orFail().out()).isEqualTo(before);
+  }
+
+  @Test
+  void aJoinWithoutASessionWaitsForTheReplicasOfANewDisk() throws Exception {
+    on("a", "quorate init --groups 6" + options("a")).orFail();
+    for (String machine : List.of("b", "c")) {
+      on(
+              machine,
+              on("a", "quorate machine token --role node").orFail().out().strip()
+                  + options(machine))
+          .orFail();
+    }
+    on("c", "systemctl stop quorate-node; rm -r var/lib/quorate/*").orFail();
+    String join =
+        on(
+                "a",
+                "QUORATE_TOKEN=$(quorate api-key create k --user admin --tenant system) quorate machine token --replace c --role node")
+            .orFail()
+            .out()
+            .strip();
+
+    // The machine still has the session of its first join, which stands in for the operator.
+    on(
+            "c",
+            "(for i in {1..60}; do quorate cluster rejoin c --yes && break; sleep 1; done) >rejoin.log 2>&1 & "
+                + join)
+        .orFail();
+    Instant joined = Instant.now();
+
+    JsonNode jobs = ApiJson.MAPPER.readTree(on("a", "quorate job list --json").orFail().out());
+    assertThat(jobs.findParents("job_id"))
+        .filteredOn(job -> job.path("kind").asText().equals("node.rejoin"))
+        .singleElement()
+        .satisfies(
+            job -> {
+              assertThat(job.required("state").asText()).isEqualTo("ok");
+              assertThat(Instant.parse(job.required("ended_at").asText())).isBefore(joined);
+            });
   }
 
   private static String options(String name) {

@@ -4,17 +4,20 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.checkArgu
 import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.CreateJoinTokenRequest;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MachineChanged;
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.MachineTokenRecord;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.RejoinState;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.machine.MachineNames;
 import io.quorate.proto.machine.MachineTokens;
 import io.quorate.storage.control.admin.topology.NodeChanges;
@@ -23,6 +26,7 @@ import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides a machine's request, whose signatures a node has verified. Anyone can send one, so it
@@ -48,7 +52,10 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
         admitFirst();
         register(result);
       }
-      case STATUS -> result.setMachine(authenticate(AuditLog.NO_LINE));
+      case STATUS -> {
+        result.setMachine(authenticate(AuditLog.NO_LINE));
+        rejoin().ifPresent(result::setRejoin);
+      }
       case RENEW -> result.setMachine(certified(authenticate("machine.renew").toBuilder()));
       case EXPORT -> requireNode(authenticate("recovery_file.create"));
       case CONFIRM_EXPORT -> {
@@ -61,6 +68,25 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
       }
       case UNRECOGNIZED -> throw AdminErrors.unknownChange();
     }
+  }
+
+  private Optional<RejoinState> rejoin() {
+    return Stream.concat(
+            catalog
+                .get(CatalogKeys.endedJob(request.getRejoinJobId()), JobRecord.parser())
+                .stream(),
+            catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser()).stream())
+        .filter(
+            job ->
+                job.getKind().equals(MembershipJob.REJOIN)
+                    && job.getTarget().equals("node/" + claimed().getName()))
+        .findFirst()
+        .map(
+            job ->
+                RejoinState.newBuilder()
+                    .setJobId(job.getJobId())
+                    .setResult(job.getEndedAtMs() == 0 ? "" : job.getResult())
+                    .build());
   }
 
   private void checkName() {
