@@ -149,7 +149,9 @@ record Adoption(Shell shell, MachineFiles files) {
     shell.say("Checking this machine...");
     Optional<MachineState> earlier = MachineState.read(files);
     if (earlier.filter(MachineState::isWritingFiles).isPresent()
-        && files.journal().foreignPath().isEmpty()) {
+        && (files.journal().foreignPath().isEmpty()
+            || (earlier.get().origin() == Origin.RECOVER
+                && earlier.get().stage() == Stage.FOUNDED))) {
       throw CliException.conflict(
           earlier.get().origin().command
               + " has begun to set up this machine; repeat that command");

@@ -93,7 +93,7 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
   private void awaitReplicas() throws InterruptedException {
     RejoinState job = client.status().getRejoin();
     long jobId = job.getJobId();
-    if (jobId == 0) {
+    if (jobId == 0 || job.getResult().equals("ok")) {
       return;
     }
     shell.say("Copying the replicas to the new disk, as job %s...".formatted(jobId));
@@ -106,7 +106,7 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
     }
     if (!job.getResult().equals("ok")) {
       throw CliException.error(
-          "job %s has not copied all replicas; see quorate job show %1$s and quorate cluster health"
+          "the servers run, but job %s has not copied all replicas; see quorate job show %1$s, and add the missing ones that quorate cluster health names"
               .formatted(jobId));
     }
   }

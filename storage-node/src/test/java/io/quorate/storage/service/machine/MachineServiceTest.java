@@ -13,6 +13,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MachineChange;
 import io.quorate.internal.v1.MachineGrant;
 import io.quorate.internal.v1.MachineReply;
@@ -174,6 +175,22 @@ final class MachineServiceTest {
     assertThat(catalog.audit())
         .extracting(AuditRecord::getAction)
         .endsWith("machine_token.create", "machine.join");
+  }
+
+  @Test
+  void aMachineLearnsThatItsRejoinHasFailed() {
+    catalog.put(
+        CatalogKeys.endedJob(7),
+        JobRecord.newBuilder()
+            .setJobId(7)
+            .setKind("node.rejoin")
+            .setTarget("node/h1")
+            .setEndedAtMs(nowMs)
+            .setResult("cancelled")
+            .build());
+    first.request.setRejoinJobId(7);
+
+    assertThat(first.send(Action.STATUS).getRejoin().getResult()).isEqualTo("cancelled");
   }
 
   @Test

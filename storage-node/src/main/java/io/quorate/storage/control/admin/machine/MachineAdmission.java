@@ -23,9 +23,11 @@ import io.quorate.proto.machine.MachineTokens;
 import io.quorate.storage.control.admin.topology.NodeChanges;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
 import io.quorate.storage.control.admin.transaction.AuditLog;
+import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +38,7 @@ import java.util.stream.Stream;
  */
 record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransaction catalog) {
   private static final int MAX_HOSTS = 32;
+  private static final int RECENT_JOBS = 50;
 
   void decide(MachineChanged.Builder result) {
     checkName();
@@ -54,7 +57,7 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
       }
       case STATUS -> {
         result.setMachine(authenticate(AuditLog.NO_LINE));
-        rejoin().ifPresent(result::setRejoin);
+        rejoin(result.getMachine()).ifPresent(result::setRejoin);
       }
       case RENEW -> result.setMachine(certified(authenticate("machine.renew").toBuilder()));
       case EXPORT -> requireNode(authenticate("recovery_file.create"));
@@ -70,12 +73,18 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
     }
   }
 
-  private Optional<RejoinState> rejoin() {
+  /** The rejoin that runs, or that has ended since the machine's last join. */
+  private Optional<RejoinState> rejoin(MachineRecord machine) {
+    long lastId = catalog.getBytes(CatalogKeys.LAST_JOB_ID).map(CatalogNumbers::read).orElse(0L);
+    Stream<JobRecord> ended =
+        LongStream.concat(
+                LongStream.of(request.getRejoinJobId()),
+                LongStream.iterate(lastId, id -> id > 0, id -> id - 1).limit(RECENT_JOBS))
+            .mapToObj(id -> catalog.get(CatalogKeys.endedJob(id), JobRecord.parser()))
+            .flatMap(Optional::stream)
+            .filter(job -> job.getEndedAtMs() >= machine.getJoinedAtMs());
     return Stream.concat(
-            catalog
-                .get(CatalogKeys.endedJob(request.getRejoinJobId()), JobRecord.parser())
-                .stream(),
-            catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser()).stream())
+            catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser()).stream(), ended)
         .filter(
             job ->
                 job.getKind().equals(MembershipJob.REJOIN)
