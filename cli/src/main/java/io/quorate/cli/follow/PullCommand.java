@@ -3,8 +3,12 @@ package io.quorate.cli.follow;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayCommand;
+import io.quorate.cli.delivery.StageOptions;
+import io.quorate.cli.delivery.StagedInstance;
+import io.quorate.cli.prefix.FollowOptions;
+import io.quorate.cli.prefix.FollowedPrefix;
 import io.quorate.cli.process.GracefulExit;
-import io.quorate.cli.process.ProcessTree;
+import io.quorate.cli.process.ShortCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,12 +50,14 @@ public final class PullCommand extends GatewayCommand {
   @Mixin FollowOptions follow = new FollowOptions();
   @Mixin FileOptions files = new FileOptions();
   @Mixin PullHooks hooks = new PullHooks();
+  @Mixin StageOptions stages = new StageOptions();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(!directory.isEmpty(), "DIR is empty; the current directory is \".\"");
     UsageChecks.check(!hooks.timeout.isZero(), "--command-timeout must be positive");
-    return GracefulExit.run(ProcessTree.GRACE, this::pull);
+    stages.check(follow);
+    return GracefulExit.run(ShortCommand.GRACE, this::pull);
   }
 
   private int pull() throws IOException, InterruptedException {
@@ -59,6 +65,10 @@ public final class PullCommand extends GatewayCommand {
     try (PullWorkspace workspace = PullWorkspace.open(Path.of(directory))) {
       PulledDirectory target = new PulledDirectory(workspace, follow.folder(), files, shell::say);
       Puller puller = new Puller(workspace, target, hooks, command, shell::say);
+      if (stages.isStaged()) {
+        return StagedInstance.run(
+            follow, stages, this::client, new PullTarget(puller, follow.folder()), shell::say);
+      }
       try (FollowedPrefix states = new FollowedPrefix(follow, this::client, shell::say)) {
         if (follow.watch) {
           puller.follow(states);

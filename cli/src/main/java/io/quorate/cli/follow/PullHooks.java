@@ -3,14 +3,14 @@ package io.quorate.cli.follow;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeSpanArgument;
-import io.quorate.cli.process.ProcessTree;
+import io.quorate.cli.process.ShortCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -53,23 +53,18 @@ final class PullHooks {
     run("the command", command, directory);
   }
 
+  static Map<String, String> variables(Path directory) {
+    return Map.of("QUORATE_DIR", directory.toString());
+  }
+
   private void run(String subject, List<String> words, Path directory)
       throws IOException, InterruptedException {
-    ProcessTree tree = ProcessTree.start(words, Map.of("QUORATE_DIR", directory.toString()));
-    boolean hasExited = false;
-    try {
-      hasExited = tree.root().waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } finally {
-      // A command that has exited may have started the service, which must keep running.
-      if (!hasExited) {
-        tree.end(ProcessTree.GRACE);
-      }
-    }
-    if (!hasExited) {
+    OptionalInt exit = ShortCommand.run(words, variables(directory), timeout);
+    if (exit.isEmpty()) {
       throw new CliException(
           ExitCode.TIMEOUT, subject + " did not end in time; see --command-timeout");
     }
-    int code = tree.root().exitValue();
+    int code = exit.getAsInt();
     if (code != 0) {
       throw new CliException(code, subject + " failed with exit code " + code);
     }

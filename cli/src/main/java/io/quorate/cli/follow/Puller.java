@@ -1,13 +1,12 @@
 package io.quorate.cli.follow;
 
-import io.quorate.cli.CliException;
-import io.quorate.cli.FileErrors;
+import io.quorate.cli.prefix.FailureText;
+import io.quorate.cli.prefix.RetryTimer;
+import io.quorate.cli.prefix.StateSource;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +19,6 @@ record Puller(
     PullHooks hooks,
     List<String> command,
     Consumer<String> log) {
-  private static final long MAX_RETRY_SECONDS = 60;
 
   void pull(Map<String, byte[]> values) throws IOException, InterruptedException {
     PullPlan plan = directory.plan(values);
@@ -42,34 +40,16 @@ record Puller(
 
   /** Pulls each state until the thread is interrupted, and retries a failure with backoff. */
   void follow(StateSource states) throws InterruptedException {
-    long retrySeconds = 0;
+    RetryTimer retry = new RetryTimer();
     while (true) {
-      Optional<String> problem = attempt(states);
-      retrySeconds =
-          problem.isEmpty() ? 0 : Math.min(Math.max(1, 2 * retrySeconds), MAX_RETRY_SECONDS);
-      if (problem.isPresent()) {
-        log.accept("warning: " + problem.get() + " (retrying in " + retrySeconds + " s)");
-      }
-      long retryNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(retrySeconds);
+      Optional<String> problem = FailureText.of(() -> pull(states.latest()));
+      problem.ifPresentOrElse(
+          text -> log.accept("warning: " + text + " (retrying in " + retry.backOff() + " s)"),
+          retry::reset);
       boolean isDue = false;
       while (!isDue) {
-        isDue =
-            states.awaitChange() || (problem.isPresent() && System.nanoTime() - retryNanos >= 0);
+        isDue = states.awaitChange() || (problem.isPresent() && retry.isDue());
       }
-    }
-  }
-
-  private Optional<String> attempt(StateSource states) throws InterruptedException {
-    try {
-      pull(states.latest());
-      return Optional.empty();
-    } catch (CliException | UncheckedIOException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      if (Thread.interrupted()) {
-        throw new InterruptedException("while writing files: " + e);
-      }
-      return Optional.of(FileErrors.text(e));
     }
   }
 }

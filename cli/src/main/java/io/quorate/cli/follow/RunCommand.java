@@ -1,17 +1,21 @@
 package io.quorate.cli.follow;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.TimeSpanArgument;
 import io.quorate.cli.context.GatewayCommand;
+import io.quorate.cli.delivery.StageOptions;
+import io.quorate.cli.delivery.StagedInstance;
+import io.quorate.cli.prefix.FollowOptions;
+import io.quorate.cli.prefix.FollowedPrefix;
 import io.quorate.cli.process.GracefulExit;
-import io.quorate.cli.process.ProcessTree;
+import io.quorate.cli.process.OwnProcess;
+import io.quorate.cli.process.ProgramOptions;
 import java.io.IOException;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate run}: runs a program with the keys of a prefix as environment variables. */
@@ -25,23 +29,22 @@ import picocli.CommandLine.Parameters;
       "",
       "With --watch, the command is restarted when its variables change. When it exits by itself,",
       "its exit code is passed on. At a restart, a signal or the end, all processes that it",
-      "started are ended, except daemons with a session of their own (setsid)."
+      "started are ended, except daemons with a session of their own (setsid).",
+      "",
+      "With --transparent and without --watch, this process becomes the command."
     },
     footer = {
-      "  quorate run --prefix shop/ -- ./server",
-      "  quorate run --prefix shop/ --watch --stop-timeout 30s -- ./server",
+      "  quorate run --prefix shop/ --transparent -- ./server",
+      "  quorate run --prefix shop/ --transparent --watch --stop-timeout 30s -- ./server",
+      "  quorate run --prefix shop/ --transparent --watch --staged http://localhost:8000/ -- ./server",
       "  quorate run --prefix shop/ --env-prefix SHOP_ -- env"
     })
 public final class RunCommand extends GatewayCommand {
   @Mixin FollowOptions follow = new FollowOptions();
   @Mixin VariableMapping mapping = new VariableMapping();
 
-  @Option(
-      names = "--stop-timeout",
-      paramLabel = "TIME",
-      converter = TimeSpanArgument.class,
-      description = "The time between SIGTERM and SIGKILL (default: 10s).")
-  Duration grace = ProcessTree.GRACE;
+  @Mixin ProgramOptions options = new ProgramOptions();
+  @Mixin StageOptions stages = new StageOptions();
 
   @Parameters(
       arity = "1..*",
@@ -52,57 +55,54 @@ public final class RunCommand extends GatewayCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     mapping.checkOptions();
-    return GracefulExit.run(grace, this::run);
+    stages.check(follow);
+    options.warnIfLimited(shell);
+    return GracefulExit.run(options.grace, this::run);
   }
 
   private int run() throws IOException, InterruptedException {
+    RestartedProgram program = new RestartedProgram(shell, command, mapping, options);
+    try {
+      if (stages.isStaged()) {
+        return StagedInstance.run(follow, stages, this::client, program, shell::say);
+      }
+      return follow.watch ? restartAtChanges(program) : runOnce(program);
+    } finally {
+      program.abandon();
+    }
+  }
+
+  private int runOnce(RestartedProgram program) throws IOException, InterruptedException {
     Map<String, String> variables;
     try (FollowedPrefix states = new FollowedPrefix(follow, this::client, shell::say)) {
-      variables = variables(states);
-      if (follow.watch) {
-        return restartAtChanges(states, variables);
-      }
+      variables = program.variablesOf(states.latest());
     }
-    ProcessTree tree = ProcessTree.start(command, variables);
-    try {
-      return tree.root().waitFor();
-    } finally {
-      tree.end(grace);
+    if (options.isTransparent) {
+      OwnProcess.become(command, variables);
     }
+    program.use(variables);
+    return program.await(ChronoUnit.FOREVER.getDuration()).orElseThrow();
   }
 
-  private int restartAtChanges(StateSource states, Map<String, String> first)
-      throws IOException, InterruptedException {
-    Map<String, String> variables = first;
-    while (true) {
-      Map<String, String> running = variables;
-      ProcessTree tree = ProcessTree.start(command, running);
-      try {
-        while (variables.equals(running)) {
-          if (states.awaitChange()) {
-            variables = latestOr(states, running);
-          }
-          if (!tree.root().isAlive()) {
-            return tree.root().exitValue();
+  private int restartAtChanges(RestartedProgram program) throws IOException, InterruptedException {
+    try (FollowedPrefix states = new FollowedPrefix(follow, this::client, shell::say)) {
+      Map<String, String> variables = program.variablesOf(states.latest());
+      program.use(variables);
+      while (true) {
+        if (states.awaitChange()) {
+          try {
+            variables = program.variablesOf(states.latest());
+          } catch (CliException e) {
+            shell.say("warning: the command keeps its variables: " + e.getMessage());
           }
         }
-        shell.say("the variables have changed, restarting the command");
-      } finally {
-        tree.end(grace);
+        OptionalInt exit = program.exitCode();
+        if (exit.isPresent()) {
+          return exit.getAsInt();
+        } else if (!variables.equals(program.checkVariables())) {
+          program.use(variables);
+        }
       }
     }
-  }
-
-  private Map<String, String> latestOr(StateSource states, Map<String, String> lastGood) {
-    try {
-      return variables(states);
-    } catch (CliException e) {
-      shell.say("warning: the command keeps its variables: " + e.getMessage());
-      return lastGood;
-    }
-  }
-
-  private Map<String, String> variables(StateSource states) {
-    return mapping.variables(states.latest(), shell.env().keySet(), shell::say);
   }
 }

@@ -2,6 +2,8 @@ package io.quorate.cli.identity;
 
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
+import io.quorate.cli.delivery.DeliveryKeys;
+import io.quorate.cli.prefix.FollowOptions;
 import io.quorate.client.admin.GrantInfo;
 import io.quorate.proto.queue.QueueName;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,12 @@ final class GrantOptions {
       description = "Grant taking part in this election.")
   List<String> elections = new ArrayList<>();
 
+  @Option(
+      names = "--delivery",
+      paramLabel = "PREFIX",
+      description = "Grant taking part in this prefix's delivery in stages.")
+  List<String> deliveries = new ArrayList<>();
+
   List<GrantInfo> grants(Shell shell) {
     List<GrantInfo> grants = new ArrayList<>();
     for (String prefix : read) {
@@ -70,6 +78,10 @@ final class GrantOptions {
       grants.add(
           new GrantInfo(false, true, bytes(writeRange.get(i)), bytes(writeRange.get(i + 1))));
     }
+    for (String prefix : deliveries) {
+      DeliveryKeys keys = new DeliveryKeys(FollowOptions.folder(prefix));
+      grants.add(GrantInfo.ofPrefix(true, true, bytes(keys.folder())));
+    }
     locks.forEach(name -> grants.add(ofQueue(QueueName.Kind.LOCK, name)));
     elections.forEach(name -> grants.add(ofQueue(QueueName.Kind.ELECTION, name)));
     for (GrantInfo grant : grants) {
@@ -81,7 +93,7 @@ final class GrantOptions {
     }
     UsageChecks.check(
         !grants.isEmpty(),
-        "a role needs a grant: --read, --write, --read-all, --write-all, --read-range, --write-range, --lock or --election");
+        "a role needs a grant: --read, --write, --read-all, --write-all, --read-range, --write-range, --lock, --election or --delivery");
     return grants;
   }
 

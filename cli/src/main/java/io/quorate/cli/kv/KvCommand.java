@@ -4,6 +4,7 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.bulk.ConvertCommand;
 import io.quorate.cli.bulk.ExportCommand;
 import io.quorate.cli.bulk.ImportCommand;
+import io.quorate.cli.delivery.DeliveryCommand;
 import io.quorate.cli.follow.PullCommand;
 import io.quorate.cli.push.PushCommand;
 import io.quorate.cli.txn.TxnCommand;
@@ -47,6 +48,7 @@ public final class KvCommand extends CommandGroup {
           TxnCommand.class,
           PushCommand.class,
           PullCommand.class,
+          DeliveryCommand.class,
           ImportCommand.class,
           ConvertCommand.class,
           ExportCommand.class);

@@ -6,6 +6,7 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayCommand;
 import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.RecordFormatter;
+import io.quorate.cli.process.ProgramOptions;
 import io.quorate.client.Elections;
 import io.quorate.client.Leader;
 import io.quorate.client.Leadership;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ElectCommand extends GatewayCommand {
   @Mixin LockOptions time = new LockOptions();
+  @Mixin ProgramOptions program = new ProgramOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The election.")
   String name = "";
@@ -88,7 +90,7 @@ public final class ElectCommand extends GatewayCommand {
       leader.ifPresent(this::print);
       return leader.isPresent() ? ExitCode.OK : ExitCode.NOT_FOUND;
     }
-    return GuardedCommand.run(shell, () -> campaign(elections), command);
+    return GuardedCommand.run(shell, () -> campaign(elections), command, program);
   }
 
   private Leadership campaign(Elections elections) {

@@ -4,7 +4,8 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.process.GracefulExit;
-import io.quorate.cli.process.ProcessTree;
+import io.quorate.cli.process.ProgramOptions;
+import io.quorate.cli.process.SupervisedProgram;
 import io.quorate.client.Held;
 import io.quorate.client.Lease;
 import io.quorate.proto.error.QuorateException;
@@ -26,8 +27,7 @@ import java.util.function.Supplier;
  * therefore terminated before the release and, if keep-alives fail, before the lease can expire. A
  * signal interrupts the calling thread, and the JVM exits after that thread has released the lock.
  */
-record GuardedCommand(Shell shell, Held held) {
-  private static final String LEASE_VARIABLE = "QUORATE_LEASE";
+record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
 
   /** The last 1/RESERVE_PART of the lease's time is the grace period after SIGTERM. */
   private static final int RESERVE_PART = 10;
@@ -38,10 +38,11 @@ record GuardedCommand(Shell shell, Held held) {
    *
    * @return the command's exit code
    */
-  static int run(Shell shell, Supplier<Held> taking, List<String> command)
+  static int run(Shell shell, Supplier<Held> taking, List<String> command, ProgramOptions options)
       throws IOException, InterruptedException {
+    options.warnIfLimited(shell);
     return GracefulExit.run(
-        ProcessTree.GRACE, () -> new GuardedCommand(shell, taking.get()).run(command));
+        options.grace, () -> new GuardedCommand(shell, taking.get(), options).run(command));
   }
 
   private int run(List<String> command) throws IOException, InterruptedException {
@@ -57,9 +58,9 @@ record GuardedCommand(Shell shell, Held held) {
               Long.toString(held.fencingToken()),
               "QUORATE_KEY",
               new String(held.key(), StandardCharsets.UTF_8),
-              LEASE_VARIABLE,
+              "QUORATE_LEASE",
               Long.toString(held.lease().id()));
-      return await(ProcessTree.start(command, variables, LEASE_VARIABLE));
+      return await(new SupervisedProgram(command, variables, options));
     } catch (ExecutionException e) {
       throw new IllegalStateException("the loss of a lease is a value", e);
     } finally {
@@ -67,11 +68,11 @@ record GuardedCommand(Shell shell, Held held) {
     }
   }
 
-  private int await(ProcessTree tree) throws InterruptedException, ExecutionException {
-    Process process = tree.root();
+  private int await(SupervisedProgram program) throws InterruptedException, ExecutionException {
+    CompletableFuture<Integer> exit = program.onExit();
     Lease lease = held.lease();
     CompletableFuture<QuorateException> loss = lease.onLost().toCompletableFuture();
-    CompletableFuture<?> end = CompletableFuture.anyOf(process.onExit(), loss);
+    CompletableFuture<?> end = CompletableFuture.anyOf(exit, loss);
     try {
       Duration reserve = lease.remaining().dividedBy(RESERVE_PART);
       while (!end.isDone()) {
@@ -81,12 +82,12 @@ record GuardedCommand(Shell shell, Held held) {
         }
         awaitFor(end, left);
       }
-      if (loss.isDone() && process.isAlive()) {
+      if (loss.isDone() && !exit.isDone()) {
         throw lost(loss.join().detail());
       }
-      return process.waitFor();
+      return exit.get();
     } finally {
-      tree.end(ProcessTree.GRACE, () -> lease.remaining().isZero());
+      program.end(() -> lease.remaining().isZero());
     }
   }
 

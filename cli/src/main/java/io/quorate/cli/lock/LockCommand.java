@@ -5,6 +5,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.process.ProgramOptions;
 import io.quorate.client.Lock;
 import io.quorate.client.Locks;
 import io.quorate.proto.error.QuorateException;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
       "A custom role needs a grant for the lock: quorate role update ROLE --add --lock NAME"
     },
     footer = {
-      "  quorate lock deploy -- ./deploy.sh",
+      "  quorate lock deploy --transparent -- ./deploy.sh",
       "  quorate lock deploy --wait 0s -- ./deploy.sh || echo 'the lock is held'",
       "  quorate lock deploy --ttl 1m",
       "  quorate lock deploy --show",
@@ -50,6 +51,7 @@ public final class LockCommand extends ResultCommand {
   @Spec CommandSpec spec;
 
   @Mixin LockOptions time = new LockOptions();
+  @Mixin ProgramOptions program = new ProgramOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
   String name = "";
@@ -77,7 +79,7 @@ public final class LockCommand extends ResultCommand {
       print(LOCKS, locks.list());
       return ExitCode.OK;
     }
-    return GuardedCommand.run(shell, () -> take(locks), command);
+    return GuardedCommand.run(shell, () -> take(locks), command, program);
   }
 
   /** Whether the command line is {@code lock list}, with nothing that only a lock would need. */

@@ -43,6 +43,7 @@ import io.quorate.cli.lock.LockCommand;
 import io.quorate.cli.machine.InitCommand;
 import io.quorate.cli.machine.JoinCommand;
 import io.quorate.cli.machine.MachineCommand;
+import io.quorate.cli.process.OwnProcess;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.tenant.QuotaCommand;
 import io.quorate.cli.tenant.TenantCommand;
@@ -143,6 +144,7 @@ public final class QuorateCli {
   private QuorateCli() {}
 
   public static void main(String[] args) {
+    OwnProcess.prepare(List.of(args));
     // Libraries also use the default locale for machine-readable names, numbers and dates.
     Locale.setDefault(Locale.ROOT);
     TimeArgument.countFromProcessStart();
@@ -157,6 +159,7 @@ public final class QuorateCli {
       }
     }
     int code = run(shell, args);
+    OwnProcess.beforeExit(code);
     System.exit(code);
   }
 

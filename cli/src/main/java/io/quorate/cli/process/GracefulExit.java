@@ -34,7 +34,12 @@ public final class GracefulExit {
   private static void stop(Thread worker, CountDownLatch done, Duration deadline) {
     worker.interrupt();
     try {
-      boolean unused = done.await(deadline.toSeconds(), TimeUnit.SECONDS);
+      // An exit would let a lock expire beside a process that even SIGKILL has not ended.
+      while (!done.await(deadline.toSeconds(), TimeUnit.SECONDS)
+          && SupervisedProgram.isAnyEnding()) {
+        System.err.println(
+            "warning: still waiting for a process of the command that can't be killed");
+      }
     } catch (InterruptedException e) {
       // No code interrupts shutdown hooks; keep the flag all the same.
       Thread.currentThread().interrupt();

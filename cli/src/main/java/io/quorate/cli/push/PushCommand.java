@@ -1,5 +1,7 @@
 package io.quorate.cli.push;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
@@ -8,6 +10,8 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.delivery.DeliveryWait;
+import io.quorate.cli.delivery.WaitOptions;
 import io.quorate.cli.diff.DiffOption;
 import io.quorate.cli.diff.UndoState;
 import io.quorate.cli.output.RecordFormatter;
@@ -18,6 +22,7 @@ import io.quorate.client.Scan;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -42,6 +47,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  quorate kv push conf/ --prefix config/ --dry-run --diff",
       "  quorate kv push conf/ --prefix config/ --prune --yes",
+      "  quorate kv push conf/ --prefix config/ --yes --wait",
       "  quorate kv push conf/ --prefix config/ --prune --exit-code",
       "  quorate kv push conf/ --prefix config/ --schema cart.json=cart.schema.json",
       "  quorate kv push .env --prefix env/shop/"
@@ -74,6 +80,7 @@ public final class PushCommand extends ResultCommand {
   @Mixin DiffOption diff = new DiffOption();
   @Mixin DryRun dryRun = new DryRun();
   @Mixin Confirmation confirmation = new Confirmation();
+  @Mixin WaitOptions wait = new WaitOptions();
 
   private record Row(String action, byte[] key, @Nullable String diff) {
     String text() {
@@ -92,6 +99,9 @@ public final class PushCommand extends ResultCommand {
   public Integer call() throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     DesiredKeys desired = readFiles();
+    if (wait.waits) {
+      delivery().requireInstances();
+    }
     QuorateClient client = client();
     PushPlan plan =
         new PushPlan(
@@ -119,6 +129,13 @@ public final class PushCommand extends ResultCommand {
                   : preview + "This would apply " + changes + ". This was a dry run.");
       shell.out().flush();
       warn(plan, isAtomic);
+      if (wait.waits && !isDryRun) {
+        awaitDelivery(
+            plan,
+            "To find the change: quorate kv changes --prefix "
+                + Shell.quoted(prefix)
+                + connection.arguments());
+      }
       return reportsDrift && !rows.isEmpty() ? ExitCode.DIFFERENT : ExitCode.OK;
     }
     shell.err().print(preview);
@@ -132,8 +149,50 @@ public final class PushCommand extends ResultCommand {
         new Report(false, rows, plan.unchanged(), isAtomic, before),
         applied -> "Applied " + changes + ".");
     shell.out().flush();
-    shell.say("To undo this: " + revertCommand(before));
+    String advice = "To undo this: " + revertCommand(before);
+    shell.say(advice);
+    if (wait.waits) {
+      awaitDelivery(plan, advice);
+    }
     return ExitCode.OK;
+  }
+
+  private DeliveryWait delivery() {
+    return new DeliveryWait(shell, this::client, prefix, wait, connection.arguments());
+  }
+
+  private void awaitDelivery(PushPlan plan, String advice) throws InterruptedException {
+    try {
+      delivery()
+          .await(
+              values ->
+                  plan.desired().values().entrySet().stream()
+                          .allMatch(
+                              file ->
+                                  Arrays.equals(
+                                      file.getValue(),
+                                      values.get(relative(file.getKey().toByteArray()))))
+                      && plan.changes().stream()
+                          .filter(PushChange::isDeletion)
+                          .noneMatch(change -> values.containsKey(relative(change.key()))));
+    } catch (CliException e) {
+      // After a conflict, the undo would also remove somebody else's change.
+      throw e.exitCode() == ExitCode.CONFLICT
+          ? e
+          : new CliException(e.exitCode(), e.getMessage() + "\n" + advice, e);
+    } catch (QuorateException e) {
+      throw new CliException(
+          ExitCode.of(e.code()),
+          "the keys are written, but their delivery can't be followed: "
+              + e.detail()
+              + "\n"
+              + advice,
+          e);
+    }
+  }
+
+  private String relative(byte[] key) {
+    return new String(key, UTF_8).substring(prefix.length());
   }
 
   private DesiredKeys readFiles() throws IOException {

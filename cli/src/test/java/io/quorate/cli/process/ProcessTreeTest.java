@@ -20,13 +20,16 @@ final class ProcessTreeTest {
         : >"$DIR/ready"
         while :; do sleep 0.1; done
         """;
-    ProcessTree tree =
-        ProcessTree.start(List.of("sh", "-c", script), Map.of("DIR", directory.toString()));
-    while (tree.root().isAlive() && !Files.exists(directory.resolve("ready"))) {
+    ProgramOptions options = new ProgramOptions();
+    options.grace = Duration.ofMinutes(1);
+    SupervisedProgram program =
+        new SupervisedProgram(
+            List.of("sh", "-c", script), Map.of("DIR", directory.toString()), options);
+    while (!program.onExit().isDone() && !Files.exists(directory.resolve("ready"))) {
       Thread.sleep(10);
     }
 
-    tree.end(Duration.ofMinutes(1));
+    program.end(() -> false);
 
     assertThat(directory.resolve("cleaned")).exists();
   }

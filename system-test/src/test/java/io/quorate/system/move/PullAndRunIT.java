@@ -107,7 +107,8 @@ final class PullAndRunIT {
     transfer(5);
     awaitCurrent();
 
-    List<ProcessHandle> program = run.process().children().toList();
+    List<ProcessHandle> program =
+        run.process().children().filter(PullAndRunIT::isOfProgram).toList();
     cluster.killAll();
     start("kv pull late --timeout 2" + watch, showFiles);
     for (BackgroundCommand command : started) {
@@ -195,13 +196,18 @@ final class PullAndRunIT {
             "run --prefix stubborn/ --watch --stop-timeout 2s",
             "trap '' TERM; sleep 900 & echo ready; wait");
     run.awaitOutput("ready");
-    List<ProcessHandle> processes = run.process().descendants().toList();
+    List<ProcessHandle> processes =
+        run.process().descendants().filter(PullAndRunIT::isOfProgram).toList();
     put("stubborn/a", "2");
     run.awaitOutput("restarting");
     run.process().destroy();
 
     assertThat(run.awaitExit()).isEqualTo(143);
     assertThat(processes).hasSize(2).allMatch(process -> process.info().command().isEmpty());
+  }
+
+  private static boolean isOfProgram(ProcessHandle process) {
+    return !process.info().commandLine().orElse("").contains("quorate-guardian");
   }
 
   private BackgroundCommand start(String arguments, String script) throws IOException {

@@ -58,7 +58,7 @@ final class ConfigureGuideIT {
       reader.run("Undo it");
       Await.untilTrue("the deleted file is back", () -> Files.exists(live.resolve("gzip.conf")));
       assertThat(live.resolve("site.conf")).hasContent(good);
-      reader.run("Set environment variables", "Run it in production");
+      reader.run("Deliver a change in stages", "Set environment variables", "Run it in production");
     }
   }
 
@@ -67,9 +67,12 @@ final class ConfigureGuideIT {
     String address = "127.0.0.1:" + ReservedPort.next();
     reader.replace("127.0.0.1:8000", () -> address);
     reader.instead(" &$", command -> background.add(reader.start(command)));
-    reader.instead("^kill ", command -> stopBackground());
+    reader.instead("^kill %quorate;", command -> background.remove(background.size() - 1).close());
+    reader.instead("^kill %quorate ", command -> stopBackground());
     // A reload takes a moment.
-    reader.instead("^curl ", command -> reader.await(command, command.split("# prints ", 2)[1]));
+    reader.instead(
+        "^(curl|quorate kv delivery) ",
+        command -> reader.await(command, command.split("# prints ", 2)[1]));
     reader.checkPrints();
     return reader;
   }

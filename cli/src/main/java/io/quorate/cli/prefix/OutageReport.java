@@ -1,4 +1,4 @@
-package io.quorate.cli.follow;
+package io.quorate.cli.prefix;
 
 import io.quorate.client.RestoreInProgressException;
 import io.quorate.proto.error.QuorateException;

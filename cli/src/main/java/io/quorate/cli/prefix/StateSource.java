@@ -1,9 +1,9 @@
-package io.quorate.cli.follow;
+package io.quorate.cli.prefix;
 
 import java.util.Map;
 
 /** The states of a prefix, of which a slow consumer gets only the latest. For one thread. */
-interface StateSource {
+public interface StateSource {
   /** Waits for a moment; returns whether there is a new state. */
   boolean awaitChange() throws InterruptedException;
 

@@ -1,4 +1,4 @@
-package io.quorate.cli.follow;
+package io.quorate.cli.prefix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.quorate.cli.follow;
+package io.quorate.cli.prefix;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * The states of a live map. The map itself recovers from outages. If its credentials are rejected,
  * this class connects again, so that a new sign-in takes effect without a restart.
  */
-final class FollowedPrefix implements StateSource, AutoCloseable {
+public final class FollowedPrefix implements StateSource, AutoCloseable {
   private static final long TICK_MS = 50;
   private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -35,7 +35,8 @@ final class FollowedPrefix implements StateSource, AutoCloseable {
   private long attemptNanos;
 
   /** Waits for the first state. */
-  FollowedPrefix(FollowOptions options, Supplier<QuorateClient> clients, Consumer<String> log)
+  public FollowedPrefix(
+      FollowOptions options, Supplier<QuorateClient> clients, Consumer<String> log)
       throws InterruptedException {
     this.options = options;
     this.clients = clients;
@@ -109,8 +110,7 @@ final class FollowedPrefix implements StateSource, AutoCloseable {
         throw CliException.error(
             "the key " + RecordFormatter.text(key) + " is not UTF-8; rename or delete it");
       }
-      // Data from Consul has an empty key for each folder.
-      if (value.length > 0 || key[key.length - 1] != '/') {
+      if (!isFolder(entry.getValue())) {
         values.put(entry.getKey(), value);
       }
     }
@@ -121,6 +121,20 @@ final class FollowedPrefix implements StateSource, AutoCloseable {
               + "; check its spelling, or add --allow-empty");
     }
     return values;
+  }
+
+  /** Data from Consul has an empty key for each folder, which is no part of a state. */
+  public static boolean isFolder(KeyValue row) {
+    return row.requireValue().length == 0 && row.key()[row.key().length - 1] == '/';
+  }
+
+  public boolean isCurrent() {
+    return subscription.map().failure().isEmpty();
+  }
+
+  /** The client is replaced after a new sign-in. */
+  public QuorateClient client() {
+    return subscription.client();
   }
 
   @Override

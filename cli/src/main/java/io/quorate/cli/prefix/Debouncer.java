@@ -1,4 +1,4 @@
-package io.quorate.cli.follow;
+package io.quorate.cli.prefix;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.quorate.cli.follow;
+package io.quorate.cli.prefix;
 
 import io.quorate.cli.TimeSpanArgument;
 import java.time.Duration;
@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The prefix that a command reads, and how it follows changes. */
-final class FollowOptions {
+public final class FollowOptions {
   @Option(
       names = "--prefix",
       paramLabel = "PREFIX",
@@ -17,7 +17,7 @@ final class FollowOptions {
   @Option(
       names = "--watch",
       description = "Follow changes, and keep the last state during an outage.")
-  boolean watch;
+  public boolean watch;
 
   @Option(names = "--allow-empty", description = "Accept a prefix that has no keys.")
   boolean allowsEmpty;
@@ -35,9 +35,25 @@ final class FollowOptions {
       paramLabel = "TIME",
       converter = TimeSpanArgument.class,
       description = "With --watch: fail if the keys can't be read for this time (default: never).")
-  @Nullable Duration maxOutage;
+  public @Nullable Duration maxOutage;
 
-  String folder() {
+  /** Options that accept every state at once. */
+  public static FollowOptions immediate(
+      String prefix, boolean waitsForCluster, @Nullable Duration maxOutage) {
+    FollowOptions options = new FollowOptions();
+    options.prefix = prefix;
+    options.watch = waitsForCluster;
+    options.allowsEmpty = true;
+    options.debounce = Duration.ZERO;
+    options.maxOutage = maxOutage;
+    return options;
+  }
+
+  public String folder() {
+    return folder(prefix);
+  }
+
+  public static String folder(String prefix) {
     return prefix.matches("(?s)(.*[/:.])?") ? prefix : prefix + "/";
   }
 }

@@ -1,0 +1,2 @@
+/** Delivers a change to the instances of a prefix in stages. See DESIGN.md. */
+package io.quorate.cli.delivery;
