@@ -39,6 +39,8 @@ public final class HistoryHolds {
   private Map<Holder, Long> jobs = Map.of();
   private final Map<Holder, Long> sinceMs = new HashMap<>();
   private final Map<Holder, String> broken = new HashMap<>();
+  // By tenant. An entry goes when the group is compacted that far.
+  private final Map<Integer, Long> delayedCompactions = new HashMap<>();
   private long oldestMs;
   private long breaks;
 
@@ -117,6 +119,25 @@ public final class HistoryHolds {
    */
   private static boolean exceedsDiskBound(HistoryHold hold, HistoryShares shares, long limitBytes) {
     return hold.holder().kind() == Kind.BACKUP || shares.bytesKeptBy(hold) > limitBytes;
+  }
+
+  /** Returns how far the holds let a compaction go, and records whose rollbacks delay it. */
+  synchronized long limit(List<HistoryHold> holds, long wanted) {
+    long due =
+        HistoryHold.limit(
+            holds.stream().filter(hold -> hold.holder().kind() != Kind.ROLLBACK).toList(), wanted);
+    machine.storedHolds().byJob().values().stream()
+        .filter(held -> held.revision() < due)
+        .forEach(held -> delayedCompactions.merge(held.tenantId(), due, Math::max));
+    delayedCompactions
+        .values()
+        .removeIf(revision -> revision <= machine.position().compactRevision());
+    return HistoryHold.limit(holds, wanted);
+  }
+
+  /** The revision of a compaction that a tenant's rollbacks have delayed; 0 if there is none. */
+  public synchronized long compactionDelayedBy(int tenantId) {
+    return delayedCompactions.getOrDefault(tenantId, 0L);
   }
 
   /** The age of the oldest hold at the last check. */

@@ -212,7 +212,7 @@ public final class Housekeeping implements AutoCloseable {
       long byCount = view.position().revision() - settings.get().windowRevisions();
       revision = Math.max(revision, Math.max(byCount, shares.groupRevisionFor(limitBytes)));
     }
-    revision = HistoryHold.limit(holds, Math.min(revision, maxRevision));
+    revision = group.historyHolds().limit(holds, Math.min(revision, maxRevision));
     List<Command> commands = new ArrayList<>();
     if (revision > view.position().compactRevision()) {
       commands.add(new Command.Compact(revision));

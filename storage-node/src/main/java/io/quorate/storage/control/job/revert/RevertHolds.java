@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * @param historyMs how long the cluster keeps history
  */
 public record RevertHolds(LongSupplier historyMs) implements HistoryNeeds {
-  /** Compactions lag behind the history window by less than this. */
+  /** How far beyond the history window a revert may take over the hold of an earlier one. */
   private static final long WINDOW_MARGIN_MS = TimeUnit.MINUTES.toMillis(2);
 
   @Override
@@ -33,9 +33,13 @@ public record RevertHolds(LongSupplier historyMs) implements HistoryNeeds {
 
   @Override
   public HeldRevision hold(JobRecord job, long revision, Group group, CatalogView view) {
+    int tenantId = job.getRevert().getScope().getTenantId();
     // Otherwise each revert could take over an earlier one's hold, and keep the history forever.
-    long oldest = group.revisionAt(job.getStartedAtMs() - historyMs.getAsLong() - WINDOW_MARGIN_MS);
-    return new HeldRevision(
-        Math.max(revision, oldest), view.getRevision(), job.getRevert().getScope().getTenantId());
+    // History that remains for another reason, such as a restart, is held, as previews read it too.
+    long oldest =
+        Math.min(
+            group.historyHolds().compactionDelayedBy(tenantId),
+            group.revisionAt(job.getStartedAtMs() - historyMs.getAsLong() - WINDOW_MARGIN_MS));
+    return new HeldRevision(Math.max(revision, oldest), view.getRevision(), tenantId);
   }
 }

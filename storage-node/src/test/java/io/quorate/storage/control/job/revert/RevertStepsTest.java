@@ -14,6 +14,7 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.background.backup.GroupHarness;
 import io.quorate.storage.control.job.step.JobHistory;
+import io.quorate.storage.data.apply.state.HistoryHold;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.FixedHost;
@@ -137,11 +138,43 @@ class RevertStepsTest {
   }
 
   @Test
-  void historyBeyondTheWindowIsNotHeldEvenIfItStillExists() throws InterruptedException {
+  void historyBeyondTheWindowIsUsedUntilItIsCompacted() throws InterruptedException {
     catalog.getJobsBuilder(0).setStartedAtMs(nowMs.addAndGet(900_000));
+    assertThat(run(false).getCounts().getRestored()).isOne();
+  }
+
+  /** Job 1 holds the history for longer than the window, and then job 2 replaces it. */
+  private void followALongRevertOf(int tenantId) {
+    CatalogView.Builder earlier = catalog.clone();
+    earlier.getJobsBuilder(0).getRevertBuilder().getScopeBuilder().setTenantId(tenantId);
+    updateHolds(earlier.build());
+    Housekeeping housekeeping = housekeeping();
+    housekeeping.tick();
+    updateHolds(earlier.build());
+    nowMs.addAndGet(900_000);
+    housekeeping.tick();
+    catalog.setRevision(11).getJobsBuilder(0).setJobId(2).setStartedAtMs(nowMs.get());
+  }
+
+  @Test
+  void historyThatAnotherTenantHoldsIsUsed() throws InterruptedException {
+    followALongRevertOf(TENANT + 1);
+    assertThat(run(false).getCounts().getRestored()).isOne();
+  }
+
+  @Test
+  void historyThatTheArchiveHoldsIsUsedRepeatedly() throws InterruptedException {
+    group.historyHolds().keep(HistoryHold.Holder.ARCHIVE, 0);
+    followALongRevertOf(TENANT);
+    assertThat(run(false).getCounts().getRestored()).isOne();
+  }
+
+  @Test
+  void aSeriesOfRevertsCannotKeepHistoryBeyondTheWindow() throws InterruptedException {
+    followALongRevertOf(TENANT);
     assertThat(run(false).getError()).isEqualTo("revision_compacted");
-    assertThat(group.machine().storedHolds().byJob().get(1L).revision())
-        .isEqualTo(catalog.getJobs(0).getRevert().getScope().getReplacedOrThrow("g1"));
+    assertThat(group.machine().storedHolds().byJob().get(2L).revision())
+        .isGreaterThanOrEqualTo(catalog.getJobs(0).getRevert().getScope().getReplacedOrThrow("g1"));
   }
 
   @Test
