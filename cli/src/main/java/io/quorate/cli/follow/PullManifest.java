@@ -1,5 +1,10 @@
 package io.quorate.cli.follow;
 
+import io.quorate.proto.op.Limits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
@@ -39,6 +44,24 @@ record PullManifest(
     other.files.forEach((name, digests) -> all.merge(name, digests, PullManifest::both));
     return new PullManifest(
         prefix, all, both(directories, other.directories), commandPending || other.commandPending);
+  }
+
+  /** The manifest of those files that have a pull's content in another directory too. */
+  PullManifest remainingIn(Path root) throws IOException {
+    Map<String, Set<String>> remaining = new HashMap<>();
+    for (Map.Entry<String, Set<String>> file : files.entrySet()) {
+      if (hasPulledContent(root, file.getKey())) {
+        remaining.put(file.getKey(), file.getValue());
+      }
+    }
+    return new PullManifest(prefix, remaining, Set.of(), commandPending);
+  }
+
+  boolean hasPulledContent(Path root, String name) throws IOException {
+    Path file = root.resolve(name);
+    return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+        && Files.size(file) <= Limits.MAX_VALUE_BYTES
+        && files.getOrDefault(name, Set.of()).contains(digest(Files.readAllBytes(file)));
   }
 
   private static Set<String> both(Set<String> first, Set<String> second) {

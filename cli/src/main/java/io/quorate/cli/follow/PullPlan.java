@@ -3,7 +3,6 @@ package io.quorate.cli.follow;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.quorate.cli.CliException;
-import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,8 +79,7 @@ final class PullPlan {
     if (!hasRealParents(name) || !Files.isRegularFile(file, NOFOLLOW_LINKS)) {
       return;
     }
-    if (Files.size(file) <= Limits.MAX_VALUE_BYTES
-        && digests(name).contains(PullManifest.digest(Files.readAllBytes(file)))) {
+    if (before.hasPulledContent(root, name)) {
       deletions.add(name);
     } else {
       abandoned.add(name);

@@ -14,20 +14,68 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The private subdirectory of a pull, with its lock, its manifest and its scratch files. */
-record PullWorkspace(Path root, FileChannel lock) implements AutoCloseable {
+/**
+ * The private subdirectory of a pull, with its lock, its manifest and its scratch files. For one
+ * thread.
+ */
+final class PullWorkspace implements AutoCloseable {
   static final String NAME = ".quorate";
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** The open channel keeps the file's key from being reused. */
+  private record LockedRoot(Path root, FileChannel channel, @Nullable Object fileKey) {}
+
+  private final Path directory;
+  private LockedRoot lock;
+
+  private PullWorkspace(Path directory) throws IOException {
+    this.directory = directory;
+    lock = acquire(directory);
+  }
+
   /** Creates the directory if necessary, and locks it until the workspace is closed. */
   static PullWorkspace open(Path directory) throws IOException {
+    return new PullWorkspace(directory.toAbsolutePath());
+  }
+
+  Path root() {
+    return lock.root();
+  }
+
+  /** Whether the directory's path no longer leads to the file that this workspace has locked. */
+  boolean isReplaced() {
+    try {
+      return !directory.toRealPath().equals(root())
+          || !Objects.equals(lock.fileKey(), lockKey(root()))
+          || !lock.channel().isOpen();
+    } catch (IOException e) {
+      return true; // If the cause is not a missing file, reopening reports it.
+    }
+  }
+
+  /** Locks the directory that has the path now, and creates it if necessary. */
+  void reopen() throws IOException {
+    close();
+    lock = acquire(directory);
+  }
+
+  private static @Nullable Object lockKey(Path root) throws IOException {
+    return Files.readAttributes(
+            root.resolve(NAME).resolve("lock"), BasicFileAttributes.class, NOFOLLOW_LINKS)
+        .fileKey();
+  }
+
+  private static LockedRoot acquire(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
     }
@@ -44,15 +92,20 @@ record PullWorkspace(Path root, FileChannel lock) implements AutoCloseable {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             NOFOLLOW_LINKS);
-    if (!FileLocks.tryLock(lock)) {
+    try {
+      if (!FileLocks.tryLock(lock)) {
+        throw CliException.conflict(
+            "another pull is writing to " + root + "; stop it, or use another directory");
+      }
+      return new LockedRoot(root, lock, lockKey(root));
+    } catch (IOException | CliException e) {
       lock.close();
-      throw CliException.conflict(
-          "another pull is writing to " + root + "; stop it, or use another directory");
+      throw e;
     }
-    return new PullWorkspace(root, lock);
   }
 
   PullManifest load(String prefix) throws IOException {
+    Path root = root();
     Path file = manifestFile();
     if (!Files.exists(file)) {
       return new PullManifest(prefix, Map.of(), Set.of(), false);
@@ -79,16 +132,16 @@ record PullWorkspace(Path root, FileChannel lock) implements AutoCloseable {
 
   void save(PullManifest manifest) throws IOException {
     PrivateFiles.write(manifestFile(), JSON.writeValueAsString(manifest));
-    sync(root.resolve(NAME));
+    sync(root().resolve(NAME));
   }
 
   private Path manifestFile() {
-    return root.resolve(NAME).resolve("manifest.json");
+    return root().resolve(NAME).resolve("manifest.json");
   }
 
   /** Empties the scratch directory, and returns it. */
   Path clearScratch() throws IOException {
-    Path scratch = root.resolve(NAME).resolve("scratch");
+    Path scratch = root().resolve(NAME).resolve("scratch");
     if (Files.exists(scratch, NOFOLLOW_LINKS)) {
       try (Stream<Path> files = Files.walk(scratch)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -108,6 +161,6 @@ record PullWorkspace(Path root, FileChannel lock) implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    lock.close();
+    lock.channel().close();
   }
 }

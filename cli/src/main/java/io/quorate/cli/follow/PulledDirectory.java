@@ -1,17 +1,10 @@
 package io.quorate.cli.follow;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -22,10 +15,13 @@ import java.util.function.Consumer;
  */
 final class PulledDirectory {
   private final PullWorkspace workspace;
-  private final Path root;
   private final FileOptions options;
   private final Consumer<String> log;
+  private Path root;
   private PullManifest manifest;
+
+  /** Whether the manifest is still that of a directory that has been replaced. */
+  private boolean isManifestStale;
 
   PulledDirectory(PullWorkspace workspace, String prefix, FileOptions options, Consumer<String> log)
       throws IOException {
@@ -37,19 +33,19 @@ final class PulledDirectory {
   }
 
   PullPlan plan(Map<String, byte[]> values) throws IOException {
-    return new PullPlan(root, manifest, options, values);
+    followReplacement();
+    PullPlan plan = new PullPlan(root, manifest, options, values);
+    MountPoints.below(root).check(plan);
+    return plan;
   }
 
   void apply(PullPlan plan, boolean hasCommand) throws IOException {
     PullManifest after = plan.after(hasCommand);
     try {
-      Map<Path, Path> staged = stage(plan.writes);
+      StagedFiles staged = new StagedFiles(workspace, plan.writes, options, log);
       save(manifest.union(after));
       delete(plan);
-      for (Map.Entry<Path, Path> file : staged.entrySet()) {
-        Files.createDirectories(file.getKey().getParent());
-        Files.move(file.getValue(), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
-      }
+      staged.moveIntoPlace();
       syncDirectories(plan);
       save(after);
     } finally {
@@ -68,40 +64,27 @@ final class PulledDirectory {
   }
 
   void commandSucceeded() throws IOException {
-    save(manifest.withCommandPending(false));
+    if (workspace.isReplaced()) {
+      // The new directory is not locked yet, and may be another pull's.
+      manifest = manifest.withCommandPending(false);
+    } else {
+      save(manifest.withCommandPending(false));
+    }
   }
 
-  /** Returns the scratch file for each target. */
-  private Map<Path, Path> stage(Map<String, byte[]> writes) throws IOException {
-    Path scratch = workspace.clearScratch();
-    Map<Path, Path> staged = new LinkedHashMap<>();
-    for (Map.Entry<String, byte[]> write : writes.entrySet()) {
-      Path target = root.resolve(write.getKey());
-      Path file = Files.write(scratch.resolve(Integer.toString(staged.size())), write.getValue());
-      if (Files.isRegularFile(target, NOFOLLOW_LINKS)) {
-        copyAttributes(target, file);
-      }
-      if (options.mode != null) {
-        Files.setPosixFilePermissions(file, options.mode);
-      }
-      staged.put(target, file);
+  /** Continues in the directory that now has the path, with the records that it has. */
+  private void followReplacement() throws IOException {
+    if (workspace.isReplaced()) {
+      workspace.reopen();
+      root = workspace.root();
+      isManifestStale = true;
+      log.accept("warning: " + root + " was removed or replaced; pulling into it again");
     }
-    // In a second pass, the files share the commits of the file system's journal.
-    for (Path file : staged.values()) {
-      PullWorkspace.sync(file);
-    }
-    return staged;
-  }
-
-  private void copyAttributes(Path from, Path to) throws IOException {
-    PosixFileAttributes old = Files.readAttributes(from, PosixFileAttributes.class, NOFOLLOW_LINKS);
-    PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class);
-    view.setPermissions(old.permissions());
-    try {
-      view.setGroup(old.group());
-      view.setOwner(old.owner());
-    } catch (FileSystemException e) {
-      log.accept("warning: can't keep the owner and group of " + from + ": " + e.getReason());
+    if (isManifestStale) {
+      PullManifest merged = workspace.load(manifest.prefix()).union(manifest.remainingIn(root));
+      workspace.save(merged);
+      manifest = merged;
+      isManifestStale = false;
     }
   }
 
