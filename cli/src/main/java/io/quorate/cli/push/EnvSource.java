@@ -1,29 +1,55 @@
 package io.quorate.cli.push;
 
+import io.quorate.cli.CliException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Parses a {@code .env} file without expanding variables. The library dotenv-java is not used,
- * because it cuts a value such as {@code pa#ss} at the {@code #}. Errors quote no values. Pure.
+ * Parses a {@code .env} file. The library dotenv-java is not used, because it has only one dialect,
+ * which cuts a value such as {@code pa#ss} at the {@code #}. Messages quote no values. Pure.
  */
 final class EnvSource {
-  private static final String END = "[ \\t]*+(?:#[^\\n]*+)?(?:\\n|\\z)";
-  private static final Pattern BLANK = Pattern.compile(END);
+  private static final Pattern BLANK = Pattern.compile(EnvDialect.END);
   private static final Pattern NAME =
       Pattern.compile("[ \\t]*+(?:export[ \\t]++)?([\\p{L}\\p{M}\\p{N}_./-]++)[ \\t]*+=");
-  private static final Pattern VALUE =
-      Pattern.compile(
-          "(?s)[ \\t]*+(?:'(?<single>[^']*+)'|\"(?<double>(?:[^\"\\\\]++|\\\\.)*+)\")"
-              + END
-              + "|(?![ \\t]*+['\"“„‘])(?<plain>[^\\n]*+)\\n?");
-  private static final Pattern COMMENT = Pattern.compile("(?s)[ \\t]#.*");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\([nrt\"\\\\$])");
+
+  /** A setting whose value is spelled from the offset {@code start} of the file on. */
+  private record EnvSetting(SourceLine line, String name, int start, String value) {}
 
   private EnvSource() {}
 
-  static SourceNode parse(String file, String text) {
+  static SourceNode parse(String file, String text, EnvDialect dialect) {
+    return read(file, text, dialect, setting -> {});
+  }
+
+  /** Reads a file literally, and warns of each value that another dialect reads differently. */
+  static SourceNode parseAndCompare(String file, String text, Consumer<String> warnings) {
+    return read(
+        file,
+        text,
+        EnvDialect.LITERAL,
+        setting -> {
+          List<String> others =
+              Stream.of(EnvDialect.values())
+                  .filter(dialect -> !agrees(dialect, text, setting))
+                  .map(EnvDialect::toString)
+                  .toList();
+          if (!others.isEmpty()) {
+            warnings.accept(
+                "%s: %s is read literally, but has another value with --dialect %s; name the file's reader, or give --dialect literal"
+                    .formatted(setting.line(), setting.name(), String.join(" or ", others)));
+          }
+        });
+  }
+
+  private static SourceNode read(
+      String file, String text, EnvDialect dialect, Consumer<EnvSetting> listener) {
     SourceNode settings = SourceNode.object(new SourceLine(file, 1));
+    EnvReferences references = new EnvReferences(settings.children());
     Matcher next = BLANK.matcher(text);
     int number = 1;
     for (int at = 0; at < text.length(); at = next.end()) {
@@ -33,41 +59,42 @@ final class EnvSource {
           throw line.error("expected NAME=value, or a comment that begins with #");
         }
         String name = next.group(1);
-        if (!matches(next, VALUE, next.end())) {
-          throw line.error("a quote is not closed, is typographic, or is followed by more text");
-        }
-        String quoted = next.group("double");
-        if (quoted != null && WindowsPaths.isUnescaped(quoted)) {
-          throw line.error(
-              "the value looks like a Windows path, but in double quotes a backslash begins an escape; use single quotes");
-        }
-        settings.put(name, SourceNode.string(line, value(next)));
+        matchValue(next, dialect, line);
+        String value = dialect.value(next, references, line);
+        settings.put(name, SourceNode.string(line, value));
+        listener.accept(new EnvSetting(line, name, next.start(), value));
       }
       number += (int) next.group().chars().filter(c -> c == '\n').count();
     }
     return settings;
   }
 
-  private static boolean matches(Matcher matcher, Pattern pattern, int at) {
-    return matcher.usePattern(pattern).region(at, matcher.regionEnd()).lookingAt();
+  private static void matchValue(Matcher next, EnvDialect dialect, SourceLine line) {
+    if (!matches(next, dialect.syntax(), next.end())) {
+      throw line.error(
+          "a quote is not closed, is typographic, or is followed by more text"
+              + (dialect == EnvDialect.LITERAL ? "; the escape \\' needs a --dialect" : ""));
+    }
+    String quoted = next.group("quoted");
+    if (quoted != null && quoted.startsWith("\"") && WindowsPaths.isUnescaped(quoted)) {
+      throw line.error(
+          "the value looks like a Windows path, but in double quotes a backslash begins an escape; use single quotes");
+    }
   }
 
-  private static String value(Matcher found) {
-    if (found.group("single") != null) {
-      return found.group("single");
+  private static boolean agrees(EnvDialect dialect, String text, EnvSetting setting) {
+    Matcher found = dialect.syntax().matcher(text).region(setting.start(), text.length());
+    try {
+      return found.lookingAt()
+          && dialect
+              .value(found, new EnvReferences(Map.of()), setting.line())
+              .equals(setting.value());
+    } catch (CliException e) {
+      return false; // The value has a reference.
     }
-    if (found.group("plain") != null) {
-      return COMMENT.matcher(found.group("plain")).replaceFirst("").strip();
-    }
-    return ESCAPE
-        .matcher(found.group("double"))
-        .replaceAll(
-            escape ->
-                switch (escape.group(1)) {
-                  case "n" -> "\n";
-                  case "r" -> "\r";
-                  case "t" -> "\t";
-                  default -> "$1";
-                });
+  }
+
+  private static boolean matches(Matcher matcher, Pattern pattern, int at) {
+    return matcher.usePattern(pattern).region(at, matcher.regionEnd()).lookingAt();
   }
 }

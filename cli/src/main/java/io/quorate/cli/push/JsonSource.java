@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.quorate.proto.file.JsonErrors;
@@ -11,12 +12,27 @@ import java.io.IOException;
 
 /** Parses JSON, and keeps the spelling of its numbers. Pure. */
 final class JsonSource {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory STRICT = new JsonFactory();
+  private static final JsonFactory WITH_COMMENTS =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+          .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+          .build();
 
   private JsonSource() {}
 
   static SourceNode parse(String file, String text) throws IOException {
-    try (JsonParser json = FACTORY.createParser(text)) {
+    return document(STRICT, file, text);
+  }
+
+  /** Also accepts a comma after the last member or item. */
+  static SourceNode parseWithComments(String file, String text) throws IOException {
+    return document(WITH_COMMENTS, file, text);
+  }
+
+  private static SourceNode document(JsonFactory factory, String file, String text)
+      throws IOException {
+    try (JsonParser json = factory.createParser(text)) {
       try {
         if (json.nextToken() == null) {
           throw new SourceLine(file, 1).error("invalid JSON: the file is empty");

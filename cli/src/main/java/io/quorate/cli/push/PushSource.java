@@ -35,6 +35,7 @@ final class PushSource {
   private static final int MAX_ERRORS = 50;
   private static final int MAX_FILE_BYTES = 8 << 20;
   private static final int MAX_SHOWN_FILES = 5;
+  private static final String DOTNET_SETTINGS = "appsettings*.json";
   private static final String INVALID = "invalid files; nothing was changed:\n  ";
 
   @Parameters(
@@ -47,6 +48,19 @@ final class PushSource {
       paramLabel = "FORMAT",
       description = "The format of FILE: env, properties, yaml or json (default: by its name).")
   @Nullable SourceFormat format;
+
+  @Option(
+      names = "--dialect",
+      paramLabel = "READER",
+      description =
+          "Read a .env FILE as compose, node or python does (default: literal, with a warning where they differ).")
+  @Nullable EnvDialect dialect;
+
+  @Option(
+      names = "--jsonc",
+      paramLabel = "GLOB",
+      description = "Allow comments and trailing commas in these JSON files of DIR. Repeatable.")
+  List<String> jsoncNames = new ArrayList<>();
 
   @Option(
       names = "--schema",
@@ -98,6 +112,9 @@ final class PushSource {
 
   private DesiredKeys directory(Path root, String prefix, Shell shell) throws IOException {
     UsageChecks.check(format == null, "--format is for one file, not for a directory");
+    UsageChecks.check(dialect == null, "--dialect is for one .env file, not for a directory");
+    NamePatterns jsonc =
+        new NamePatterns(Stream.concat(Stream.of(DOTNET_SETTINGS), jsoncNames.stream()).toList());
     NamePatterns excluded =
         new NamePatterns(
             Stream.concat(NamePatterns.IGNORED.stream(), exclusions.stream()).toList());
@@ -113,7 +130,8 @@ final class PushSource {
           throw DesiredKeys.oversized(file);
         }
         byte[] bytes = Files.readAllBytes(entry.getValue());
-        byte[] value = raw.matches(entry.getKey()) ? bytes : checked(file, entry.getKey(), bytes);
+        byte[] value =
+            raw.matches(entry.getKey()) ? bytes : checked(file, entry.getKey(), bytes, jsonc);
         converted += Arrays.equals(bytes, value) ? 0 : 1;
         keys.add(file, entry.getKey(), value);
       } catch (CliException e) {
@@ -149,14 +167,18 @@ final class PushSource {
   }
 
   /** Returns the value for a file of a directory. */
-  private byte[] checked(String file, String name, byte[] bytes) throws IOException {
+  private byte[] checked(String file, String name, byte[] bytes, NamePatterns jsonc)
+      throws IOException {
     Optional<SourceFormat> known = SourceFormat.of(name);
-    boolean isParsed = known.filter(SourceFormat::hasTypes).isPresent();
+    boolean isParsed =
+        known.filter(its -> its == SourceFormat.JSON || its == SourceFormat.YAML).isPresent();
     if (!isParsed && schemas.stream().noneMatch(schema -> schema.appliesTo(name, false))) {
       return FileContent.normalized(file, bytes);
     }
     String text = TextFile.decode(file + ", ", bytes);
-    SourceFormat its = known.orElse(SourceFormat.JSON);
+    SourceFormat named = known.orElse(SourceFormat.JSON);
+    SourceFormat its =
+        named == SourceFormat.JSON && jsonc.matches(name) ? SourceFormat.JSONC : named;
     documents(its, file, text).forEach(document -> validate(document, its, name, isParsed));
     return text.getBytes(UTF_8);
   }
@@ -183,17 +205,9 @@ final class PushSource {
       throw CliException.error(
           file + " is larger than " + Units.bytes(MAX_FILE_BYTES) + "; use `quorate kv import`");
     }
-    List<SourceNode> documents = documents(its, file, TextFile.decode(file + ", ", bytes));
-    SourceNode root = documents.get(0);
-    if (documents.size() > 1) {
-      throw documents
-          .get(1)
-          .line()
-          .error("a second YAML document begins; push each one separately");
-    }
-    if (!root.json().isObject()) {
-      throw root.line().error("expected names with values, not a list or a single value");
-    }
+    SourceNode root =
+        new SettingsParser(file, shell::say)
+            .parse(TextFile.decode(file + ", ", bytes), its, dialect);
     validate(root, its, String.valueOf(path.getFileName()), true);
     DesiredKeys keys = new DesiredKeys(prefix, new NamePatterns(exclusions));
     flatten(root, "", keys);
@@ -203,7 +217,20 @@ final class PushSource {
   /** An empty YAML file counts as an empty mapping, so that a schema can reject it. */
   private static List<SourceNode> documents(SourceFormat format, String file, String text)
       throws IOException {
-    List<SourceNode> documents = format.parse(file, text);
+    List<SourceNode> documents;
+    try {
+      documents = format.parse(file, text);
+    } catch (CliException e) {
+      if (format != SourceFormat.JSON) {
+        throw e;
+      }
+      // This fails with any error that the option would leave.
+      SourceFormat.JSONC.parse(file, text);
+      throw new CliException(
+          e.exitCode(),
+          e.getMessage() + "; if its reader allows comments and trailing commas, add --jsonc GLOB",
+          e);
+    }
     return documents.isEmpty() ? List.of(SourceNode.object(new SourceLine(file, 1))) : documents;
   }
 

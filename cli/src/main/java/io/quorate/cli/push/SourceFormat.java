@@ -13,7 +13,8 @@ enum SourceFormat {
   JSON(".*\\.json"),
   YAML(".*\\.ya?ml"),
   PROPERTIES(".*\\.properties"),
-  ENV(".*\\.env|(.*/)?\\.env\\.[^/]*");
+  ENV(".*\\.env|(.*/)?\\.env\\.[^/]*"),
+  JSONC(".*\\.jsonc");
 
   private final Pattern names;
 
@@ -27,19 +28,24 @@ enum SourceFormat {
 
   /** Whether it has other values than strings. */
   boolean hasTypes() {
-    return this == JSON || this == YAML;
+    return this == JSON || this == JSONC || this == YAML;
+  }
+
+  static void requireText(String file, String text) {
+    if (text.indexOf('\0') >= 0) {
+      throw CliException.error(file + ": " + TextFile.NOT_UTF_8);
+    }
   }
 
   /** Returns the documents of a file. Only YAML can have none, or several. */
   List<SourceNode> parse(String file, String text) throws IOException {
-    if (text.indexOf('\0') >= 0) {
-      throw CliException.error(file + ": " + TextFile.NOT_UTF_8);
-    }
+    requireText(file, text);
     return switch (this) {
       case JSON -> List.of(JsonSource.parse(file, text));
+      case JSONC -> List.of(JsonSource.parseWithComments(file, text));
       case YAML -> YamlSource.parse(file, text);
       case PROPERTIES -> List.of(PropertiesSource.parse(file, text));
-      case ENV -> List.of(EnvSource.parse(file, text));
+      case ENV -> List.of(EnvSource.parse(file, text, EnvDialect.LITERAL));
     };
   }
 }
