@@ -105,6 +105,7 @@
             </goals>
             <configuration>
               <outputFile>${published}/quorate-client.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <!-- Guava, Gson and protobuf-java-util serve only gRPC's JSON format, which the client does not use. -->
                 <includes>
