@@ -99,18 +99,25 @@ public final class Auth {
 
   /**
    * Signs in with a token of an external issuer that staff have configured. There is no refresh
-   * token: call this again with a valid token before the access token expires.
+   * token: call this again with a valid token before the access token expires. {@link
+   * QuorateClient.Builder#issuerTokenFile} does that for a token in a file.
    *
    * @param tenant may be null if the token grants access to only one tenant
    */
   public Tokens loginWithToken(String token, @Nullable String tenant) {
+    return stored(exchangeIssuerToken(token, tenant));
+  }
+
+  /** Safe to retry after a lost response, since an exchange starts no session. */
+  Tokens exchangeIssuerToken(String token, @Nullable String tenant) {
     Map<String, String> body = new HashMap<>();
     body.put("grant_type", "urn:ietf:params:oauth:grant-type:token-exchange");
     body.put("subject_token", token);
     if (tenant != null) {
       body.put("tenant", tenant);
     }
-    return signIn(() -> ask(HttpCall.post("/v1/auth/token"), body));
+    HttpCall call = new HttpCall("POST", "/v1/auth/token", HttpCall.Effect.REPEATABLE);
+    return attempt(() -> ask(call, body));
   }
 
   /** The names of the issuers that offer single sign-on. */
@@ -160,7 +167,6 @@ public final class Auth {
    * key has no session, so its tokens are only cleared.
    */
   public void logout() {
-    TokenStore store = transport.credentials().store();
     boolean hasSession = transport.credentials().sessionToken().isPresent();
     try {
       if (hasSession) {
@@ -174,7 +180,7 @@ public final class Auth {
         throw e;
       }
     } finally {
-      store.clear();
+      transport.credentials().clear();
     }
   }
 
@@ -235,7 +241,7 @@ public final class Auth {
    * about to expire is refreshed first, so calling this every few seconds always gives a valid one.
    */
   public String accessToken() {
-    return Blocking.read(transport.credentials().current()).accessToken();
+    return Blocking.read(transport.credentials().lasting()).accessToken();
   }
 
   /** Called by the token store, under its lock. */
@@ -292,7 +298,7 @@ public final class Auth {
   }
 
   Tokens stored(Tokens tokens) {
-    transport.credentials().store().save(tokens);
+    transport.credentials().save(tokens);
     return tokens;
   }
 

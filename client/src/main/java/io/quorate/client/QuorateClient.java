@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -136,6 +137,8 @@ public final class QuorateClient implements AutoCloseable {
     private NodeTimeouts nodeTimeouts = NodeTimeouts.DEFAULT;
     private @Nullable NodeTls nodeTls;
     private @Nullable Path ca;
+    private @Nullable Path issuerTokenFile;
+    private String issuerTenant = "";
 
     private Builder(List<URI> gateways) {
       if (gateways.isEmpty()) {
@@ -156,6 +159,24 @@ public final class QuorateClient implements AutoCloseable {
 
     public Builder tokens(TokenStore newTokens) {
       tokens = newTokens;
+      issuerTokenFile = null;
+      return this;
+    }
+
+    /**
+     * Signs in with an issuer's token from a file, such as a pod's service account token, in place
+     * of {@link #tokens} and a login. The first call exchanges the token. The file is read again
+     * for each later exchange, so the client follows its rotation.
+     *
+     * <p>If an exchange fails, the access token is used until it expires. Calls then fail with
+     * UNAUTHENTICATED, or with UNAVAILABLE if a file that has worked is missing or out of date.
+     */
+    public Builder issuerTokenFile(Path file, String tenant) {
+      if (tenant.isBlank()) {
+        throw new IllegalArgumentException("an issuer's token needs the name of a tenant");
+      }
+      issuerTokenFile = file.toAbsolutePath();
+      issuerTenant = tenant;
       return this;
     }
 
@@ -252,9 +273,17 @@ public final class QuorateClient implements AutoCloseable {
               timeout.dividedBy(2),
               userAgent,
               null);
-      Auth auth = new Auth(anonymous);
-      Transport gateway = anonymous.withCredentials(new TokenSupplier(tokens, auth::refresh));
+      Transport gateway = anonymous.withCredentials(credentials(new Auth(anonymous)));
       return new QuorateClient(isDirect ? Direct.addTo(gateway, nodeTls, nodeTimeouts) : gateway);
+    }
+
+    private Credentials credentials(Auth auth) {
+      if (issuerTokenFile == null) {
+        return new TokenSupplier(tokens, auth::refresh);
+      }
+      IssuerTokenFile file = new IssuerTokenFile(issuerTokenFile, issuerTenant);
+      return new IssuerCredentials(
+          () -> file.exchange(auth), InstantSource.system(), Credentials::runInOwnThread);
     }
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * processes, so each refresh runs on its own thread. Calls with the same stale token share one
  * refresh. Thread-safe.
  */
-final class TokenSupplier {
+final class TokenSupplier implements Credentials {
   private final TokenStore store;
   private final UnaryOperator<Tokens> exchange;
   private @Nullable Renewal renewal;
@@ -34,17 +34,30 @@ final class TokenSupplier {
     this.exchange = exchange;
   }
 
-  TokenStore store() {
-    return store;
+  @Override
+  public void save(Tokens tokens) {
+    store.save(tokens);
+  }
+
+  @Override
+  public void clear() {
+    store.clear();
+  }
+
+  @Override
+  public boolean canRenew(Tokens tokens) {
+    return tokens.renewable();
   }
 
   /** The stored refresh token, unless it is an API key, which has no session. */
-  Optional<String> sessionToken() {
+  @Override
+  public Optional<String> sessionToken() {
     return store.load().map(Tokens::refreshToken).filter(token -> !token.startsWith(Auth.API_KEY));
   }
 
   /** The tokens, refreshed if about to expire; fails with UNAUTHENTICATED if not signed in. */
-  CompletableFuture<Tokens> current() {
+  @Override
+  public CompletableFuture<Tokens> current() {
     Optional<Tokens> stored = store.load();
     if (stored.isEmpty()) {
       return CompletableFuture.failedFuture(ErrorCode.UNAUTHENTICATED.error("not signed in"));
@@ -55,15 +68,15 @@ final class TokenSupplier {
         : CompletableFuture.completedFuture(tokens);
   }
 
-  /** Refreshes {@code stale}. Cancelling the future does not cancel the shared refresh. */
-  synchronized CompletableFuture<Tokens> renew(Tokens stale) {
+  @Override
+  public synchronized CompletableFuture<Tokens> renew(Tokens stale) {
     Renewal running = renewal;
     if (running == null || running.renewed().isDone() || !running.stale().equals(stale)) {
       running =
           new Renewal(
               stale,
               CompletableFuture.supplyAsync(
-                  () -> store.renew(stale, this::refresh), TokenSupplier::runInOwnThread));
+                  () -> store.renew(stale, this::refresh), Credentials::runInOwnThread));
       renewal = running;
     }
     return running.renewed().copy();
@@ -88,11 +101,5 @@ final class TokenSupplier {
       refreshed = new Refreshed(fresh.accessToken(), expiresAt.minus(lifetime.dividedBy(2)));
     }
     return fresh;
-  }
-
-  private static void runInOwnThread(Runnable task) {
-    Thread thread = new Thread(task, "quorate-sign-in");
-    thread.setDaemon(true);
-    thread.start();
   }
 }

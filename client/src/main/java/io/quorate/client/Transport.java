@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 record Transport(
     HttpClient http,
     GatewayFailover gateways,
-    TokenSupplier credentials,
+    Credentials credentials,
     RetryPolicy retries,
     Duration timeout,
     Duration attemptTimeout,
@@ -65,7 +65,7 @@ record Transport(
         direct);
   }
 
-  Transport withCredentials(TokenSupplier newCredentials) {
+  Transport withCredentials(Credentials newCredentials) {
     return new Transport(
         http, gateways, newCredentials, retries, timeout, attemptTimeout, userAgent, direct);
   }
