@@ -94,9 +94,13 @@ record QueueCalls(Transport transport, QueueName.Kind kind) {
     return e.code() == ErrorCode.INVALID_ARGUMENT && e.field().equals(Optional.of("wait"));
   }
 
-  /** Whether to retry: the error is transient. Retries stop when the lease is lost. */
+  /**
+   * Whether to retry: the error is transient, or the poll has outlived its access token, which the
+   * next one renews. Retries stop when the lease is lost.
+   */
   private static boolean isPassing(QuorateException e) {
-    return e.code().isTransient() && !Thread.currentThread().isInterrupted();
+    return (e.code().isTransient() || e.code() == ErrorCode.TOKEN_EXPIRED)
+        && !Thread.currentThread().isInterrupted();
   }
 
   private boolean pause(int failures, Lease lease) {

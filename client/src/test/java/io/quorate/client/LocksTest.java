@@ -86,6 +86,12 @@ class LocksTest {
   }
 
   @Test
+  void aWaitContinuesAfterAPollHasOutlivedItsAccessToken() {
+    server.then(201, GRANTED).thenProblem(401, "token_expired").then(200, TAKEN);
+    assertThat(client().locks().lock("deploy", TTL).fencingToken()).isEqualTo(41);
+  }
+
+  @Test
   void aPollThatIsTooLongForTheGatewayIsShortened() {
     String tooLong = "{\"code\":\"invalid_argument\",\"detail\":\"invalid wait: at most 12s\"}";
     server
