@@ -37,7 +37,7 @@ final class Attempts<T> extends AsyncChain<T> {
   private final AttemptSender<T> way;
   private final UnaryOperator<T> afterUnknown;
   private final HttpCall.Effect effect;
-  private final @Nullable Credentials credentials;
+  private final @Nullable TokenSource credentials;
   private final RetryPolicy retries;
   private final long deadlineNanos;
 
@@ -70,7 +70,7 @@ final class Attempts<T> extends AsyncChain<T> {
       AttemptSender<T> way,
       UnaryOperator<T> afterUnknown,
       HttpCall.Effect effect,
-      @Nullable Credentials credentials,
+      @Nullable TokenSource credentials,
       RetryPolicy retries,
       Duration timeout) {
     this.server = server;
@@ -174,7 +174,11 @@ final class Attempts<T> extends AsyncChain<T> {
     isInFlight = false;
     QuorateException error = last.error();
     boolean refused = error.code() == ErrorCode.UNAUTHENTICATED;
-    if (refused && !renewed && credentials != null && tokens != null && credentials.canRenew(tokens)) {
+    if (refused
+        && !renewed
+        && credentials != null
+        && tokens != null
+        && credentials.canRenew(tokens)) {
       renewed = true;
       sendWith(credentials.renew(tokens));
       return;

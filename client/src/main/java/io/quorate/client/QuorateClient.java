@@ -277,13 +277,13 @@ public final class QuorateClient implements AutoCloseable {
       return new QuorateClient(isDirect ? Direct.addTo(gateway, nodeTls, nodeTimeouts) : gateway);
     }
 
-    private Credentials credentials(Auth auth) {
+    private TokenSource credentials(Auth auth) {
       if (issuerTokenFile == null) {
         return new TokenSupplier(tokens, auth::refresh);
       }
       IssuerTokenFile file = new IssuerTokenFile(issuerTokenFile, issuerTenant);
-      return new IssuerCredentials(
-          () -> file.exchange(auth), InstantSource.system(), Credentials::runInOwnThread);
+      return new ExchangedTokens(
+          () -> file.exchange(auth), InstantSource.system(), TokenSource::runInOwnThread);
     }
   }
 }

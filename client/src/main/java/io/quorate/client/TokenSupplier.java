@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * processes, so each refresh runs on its own thread. Calls with the same stale token share one
  * refresh. Thread-safe.
  */
-final class TokenSupplier implements Credentials {
+final class TokenSupplier implements TokenSource {
   private final TokenStore store;
   private final UnaryOperator<Tokens> exchange;
   private @Nullable Renewal renewal;
@@ -76,7 +76,7 @@ final class TokenSupplier implements Credentials {
           new Renewal(
               stale,
               CompletableFuture.supplyAsync(
-                  () -> store.renew(stale, this::refresh), Credentials::runInOwnThread));
+                  () -> store.renew(stale, this::refresh), TokenSource::runInOwnThread));
       renewal = running;
     }
     return running.renewed().copy();

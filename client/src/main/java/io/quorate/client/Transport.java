@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 record Transport(
     HttpClient http,
     GatewayFailover gateways,
-    Credentials credentials,
+    TokenSource credentials,
     RetryPolicy retries,
     Duration timeout,
     Duration attemptTimeout,
@@ -65,7 +65,7 @@ record Transport(
         direct);
   }
 
-  Transport withCredentials(Credentials newCredentials) {
+  Transport withCredentials(TokenSource newCredentials) {
     return new Transport(
         http, gateways, newCredentials, retries, timeout, attemptTimeout, userAgent, direct);
   }

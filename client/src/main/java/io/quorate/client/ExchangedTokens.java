@@ -9,14 +9,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when an issuer's token is exchanged. In the last third of an access token's lifetime, a
  * call starts the exchange and does not wait for it. So an exchange that fails or hangs costs no
  * lease while that token is valid. One exchange runs at a time. Thread-safe.
  */
-final class IssuerCredentials implements Credentials {
-  /** The server audits each exchange, so calls share a failed one for this long. */
+final class ExchangedTokens implements TokenSource {
+  private static final Logger log = LoggerFactory.getLogger(ExchangedTokens.class);
+
+  /** Calls share a failed exchange for this long, so that they don't flood the gateway. */
   private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
 
   private static final Duration EARLY_RETRY_PAUSE = Duration.ofSeconds(5);
@@ -27,14 +31,16 @@ final class IssuerCredentials implements Credentials {
   private @Nullable Tokens tokens;
   private @Nullable CompletableFuture<Tokens> last;
   private Instant dueAt = Instant.MIN;
+
+  /** The epoch, unless the last exchange has failed. */
   private Instant failedAt = Instant.EPOCH;
 
   /**
-   * Creates credentials that sign in at the first call.
+   * Creates a source that signs in at the first call.
    *
    * @param exchange blocks, on a thread of {@code executor}
    */
-  IssuerCredentials(Supplier<Tokens> exchange, InstantSource clock, Executor executor) {
+  ExchangedTokens(Supplier<Tokens> exchange, InstantSource clock, Executor executor) {
     this.exchange = exchange;
     this.clock = clock;
     this.executor = executor;
@@ -89,8 +95,7 @@ final class IssuerCredentials implements Credentials {
       return succeeded(exchange.get());
     } catch (RuntimeException e) {
       if (failed()) {
-        System.getLogger(IssuerCredentials.class.getName())
-            .log(System.Logger.Level.WARNING, "the access token was not renewed: " + e.getMessage());
+        log.warn("renewing the access token failed error={}", e.getMessage());
       }
       throw e;
     }
