@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,7 +21,8 @@ import picocli.CommandLine.Option;
  * The gateway, credentials and deadline of a command.
  *
  * <p>An option overrides the environment, which overrides the current context. Tokens come from the
- * context or from {@code QUORATE_TOKEN}, never from the command line, which others can see.
+ * context, {@code QUORATE_TOKEN} or {@code QUORATE_ISSUER_TOKEN_FILE}, never from the command line,
+ * which others can see.
  */
 public final class ConnectionOptions {
   /** The kind of user that a command needs, which determines the context it uses. */
@@ -44,8 +46,8 @@ public final class ConnectionOptions {
       paramLabel = "NAME",
       description =
           "The context to use (default: $QUORATE_CONTEXT, or the current one). With this option,"
-              + " $QUORATE_URL and $QUORATE_CA are ignored; so is $QUORATE_TOKEN if"
-              + " $QUORATE_URL is set.")
+              + " $QUORATE_URL, $QUORATE_CA and $QUORATE_ISSUER_TOKEN_FILE are ignored; so is"
+              + " $QUORATE_TOKEN if $QUORATE_URL is set.")
   @Nullable String context;
 
   @Option(
@@ -73,9 +75,13 @@ public final class ConnectionOptions {
   /** The context whose tokens the command used, if it used any. */
   private @Nullable Context signedIn;
 
-  /** The command that signs the used context in again. */
+  private boolean usesTokenFileVariable;
+
+  /** The command that signs the used context in again, or the variables that take its place. */
   public Optional<String> loginCommand() {
-    return Optional.ofNullable(signedIn).map(Context::loginCommand);
+    return usesTokenFileVariable
+        ? Optional.of("a token in QUORATE_ISSUER_TOKEN_FILE that has a grant for QUORATE_TENANT")
+        : Optional.ofNullable(signedIn).map(Context::loginCommand);
   }
 
   public Optional<String> identity() {
@@ -112,6 +118,19 @@ public final class ConnectionOptions {
     boolean isOfAnother = context != null && shell.variable("QUORATE_URL").isPresent();
     Optional<String> token = isOfAnother ? Optional.empty() : shell.variable("QUORATE_TOKEN");
     Optional<String> caFile = Optional.ofNullable(ca).or(() -> variable(shell, "QUORATE_CA"));
+    Optional<String> tokenFile = variable(shell, "QUORATE_ISSUER_TOKEN_FILE");
+    if (tokenFile.isPresent() && token.isEmpty()) {
+      if (address.isPresent()) {
+        return openByVariable(
+            shell, tokenFile.get(), "default", address.get(), caFile.orElse(null));
+      }
+      Context chosen =
+          choose(shell, audience)
+              .orElseThrow(
+                  () -> CliException.usage("QUORATE_ISSUER_TOKEN_FILE needs QUORATE_URL or --url"));
+      return openByVariable(
+          shell, tokenFile.get(), chosen.tenant(), chosen.url(), caFile.orElse(chosen.ca()));
+    }
     if (token.isPresent() && address.isPresent()) {
       String tenant = shell.variable("QUORATE_TENANT").orElse("token");
       identity = "the token in QUORATE_TOKEN";
@@ -122,7 +141,9 @@ public final class ConnectionOptions {
       return new Connection(client, tenant + "@" + address.get(), caFile.orElse(null));
     }
     ContextFile file = new ContextFile(shell.configDirectory());
-    Context chosen = choose(shell, file.read(), audience, address.orElse("http://127.0.0.1:8080"));
+    Context chosen =
+        choose(shell, audience)
+            .orElseThrow(() -> notSignedIn(address.orElse("http://127.0.0.1:8080")));
     identity =
         token.isPresent()
             ? "the token in QUORATE_TOKEN"
@@ -135,9 +156,21 @@ public final class ConnectionOptions {
             .orElseGet(() -> new ContextTokens(file, chosen, shell::say));
     String server = address.orElse(chosen.url());
     String trusted = caFile.orElse(chosen.ca());
-    QuorateClient client = build(server, trusted, tokens, timeout());
+    QuorateClient client =
+        token.isEmpty() && chosen.issuerTokenFile() != null
+            ? build(server, trusted, byFile(chosen.issuerTokenFile(), chosen.tenant()), timeout())
+            : build(server, trusted, tokens, timeout());
     ApiKeyWarning.check(shell, client, token.orElse(chosen.refreshToken()));
     return new Connection(client, chosen.tenant() + "@" + server, trusted);
+  }
+
+  private Connection openByVariable(
+      Shell shell, String tokenFile, String defaultTenant, String server, @Nullable String caFile) {
+    String tenant = shell.variable("QUORATE_TENANT").orElse(defaultTenant);
+    identity = "the token in QUORATE_ISSUER_TOKEN_FILE, for tenant " + tenant;
+    usesTokenFileVariable = true;
+    QuorateClient client = build(server, caFile, byFile(tokenFile, tenant), timeout());
+    return new Connection(client, tenant + "@" + server, caFile);
   }
 
   /** Reads a variable, unless --context is given: the variable may be for another cluster. */
@@ -145,19 +178,22 @@ public final class ConnectionOptions {
     return context == null ? shell.variable(name) : Optional.empty();
   }
 
-  private Context choose(Shell shell, Contexts contexts, Audience audience, String suggestedUrl) {
+  private Optional<Context> choose(Shell shell, Audience audience) {
+    Contexts contexts = new ContextFile(shell.configDirectory()).read();
     Optional<String> name =
         Optional.ofNullable(context).or(() -> shell.variable("QUORATE_CONTEXT"));
     if (name.isPresent()) {
-      return contexts.require(name.get(), ExitCode.USAGE);
+      return Optional.of(contexts.require(name.get(), ExitCode.USAGE));
     }
-    Optional<Context> suiting =
-        audience == Audience.ANY ? contexts.chosen() : contexts.suiting(audience == Audience.STAFF);
-    return suiting.orElseThrow(
-        () ->
-            new CliException(
-                ExitCode.NOT_ALLOWED,
-                "not signed in; start with: quorate login " + suggestedUrl + " --user admin"));
+    return audience == Audience.ANY
+        ? contexts.chosen()
+        : contexts.suiting(audience == Audience.STAFF);
+  }
+
+  private static CliException notSignedIn(String suggestedUrl) {
+    return new CliException(
+        ExitCode.NOT_ALLOWED,
+        "not signed in; start with: quorate login " + suggestedUrl + " --user admin");
   }
 
   /** Returns the deadline of one request, including its retries. */
@@ -167,12 +203,24 @@ public final class ConnectionOptions {
     return Duration.ofSeconds(seconds);
   }
 
+  static UnaryOperator<QuorateClient.Builder> byFile(String issuerTokenFile, String tenant) {
+    return builder -> builder.issuerTokenFile(Path.of(issuerTokenFile), tenant);
+  }
+
   static QuorateClient build(
       String server, @Nullable String caFile, TokenStore tokens, Duration timeout) {
+    return build(server, caFile, builder -> builder.tokens(tokens), timeout);
+  }
+
+  static QuorateClient build(
+      String server,
+      @Nullable String caFile,
+      UnaryOperator<QuorateClient.Builder> credentials,
+      Duration timeout) {
     try {
       QuorateClient.Builder builder =
-          QuorateClient.builder(URI.create(server))
-              .tokens(tokens)
+          credentials
+              .apply(QuorateClient.builder(URI.create(server)))
               .timeout(timeout)
               .userAgent("quorate-cli/" + BuildVersion.current());
       return (caFile == null ? builder : builder.ca(Path.of(caFile))).build();

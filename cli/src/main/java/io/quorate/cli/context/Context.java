@@ -1,9 +1,11 @@
 package io.quorate.cli.context;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.cli.Shell;
 import io.quorate.client.Tokens;
 import io.quorate.proto.access.ExternalAccess;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ca the CA bundle that verifies the server's certificate; null for the JDK's trust store
  * @param accessToken null after a logout
+ * @param issuerTokenFile the file whose token each command exchanges, in place of saved tokens
  */
 record Context(
     String name,
@@ -22,12 +25,22 @@ record Context(
     String username,
     @Nullable String accessToken,
     @Nullable String refreshToken,
-    @Nullable String expiresAt) {
+    @Nullable String expiresAt,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String issuerTokenFile) {
   static final String STAFF_TENANT = "system";
 
   Context {
     Objects.requireNonNull(name);
     Instant unused = expiresAt == null ? null : Instant.parse(expiresAt);
+  }
+
+  static Context signedOut(
+      String name, String url, @Nullable String ca, String tenant, String username) {
+    return new Context(name, url, ca, tenant, username, null, null, null, null);
+  }
+
+  boolean hasCredentials() {
+    return accessToken != null || issuerTokenFile != null;
   }
 
   boolean staff() {
@@ -42,7 +55,10 @@ record Context(
   /** The command that signs this context in again. */
   String loginCommand() {
     String credentials;
-    if (refreshToken != null && refreshToken.startsWith("qk_")) {
+    if (issuerTokenFile != null) {
+      credentials =
+          "--issuer-token-file %s --tenant %s".formatted(Shell.quoted(issuerTokenFile), tenant);
+    } else if (refreshToken != null && refreshToken.startsWith("qk_")) {
       credentials = "--api-key-file FILE";
     } else if (ExternalAccess.isUser(username)) {
       credentials =
@@ -72,10 +88,17 @@ record Context(
         username,
         tokens.accessToken(),
         tokens.refreshToken(),
-        expires == null ? null : expires.toString());
+        expires == null ? null : expires.toString(),
+        null);
+  }
+
+  Context withIssuerTokenFile(Path file) {
+    // Links stay unresolved, because a kubelet rotates the token by changing one.
+    return new Context(
+        name, url, ca, tenant, username, null, null, null, file.toAbsolutePath().toString());
   }
 
   Context withoutTokens() {
-    return new Context(name, url, ca, tenant, username, null, null, null);
+    return signedOut(name, url, ca, tenant, username);
   }
 }

@@ -53,7 +53,7 @@ public final class ContextCommand extends CommandGroup {
                         context.url(),
                         context.tenant(),
                         context.username(),
-                        context.tokens() != null))
+                        context.hasCredentials()))
             .toList());
   }
 
@@ -89,7 +89,7 @@ public final class ContextCommand extends CommandGroup {
     String username = client.auth().whoami().subject();
     Tokens tokens = client.tenantSessions().start(tenant);
     Context context =
-        new Context(
+        Context.signedOut(
                 Objects.requireNonNullElse(
                     name, Context.defaultName(tenant, client.server().toString())),
                 client.server().toString(),
@@ -97,10 +97,7 @@ public final class ContextCommand extends CommandGroup {
                     ? null
                     : Path.of(connection.ca()).toAbsolutePath().normalize().toString(),
                 tenant,
-                username,
-                null,
-                null,
-                null)
+                username)
             .withTokens(tokens);
     String before = file().read().current();
     Contexts unused = file().update(contexts -> contexts.with(context).using(context));

@@ -54,7 +54,7 @@ record Contexts(
         all.stream()
             .filter(
                 other -> Objects.equals(other.url(), chosen.get().url()) && other.staff() == staff)
-            .filter(other -> other.tokens() != null)
+            .filter(Context::hasCredentials)
             .toList();
     return others.size() == 1 ? Optional.of(others.get(0)) : chosen;
   }
@@ -68,7 +68,7 @@ record Contexts(
                     url.equals(context.url())
                         && String.valueOf(context.username()).startsWith(issuer + ":"))
             .toList();
-    return !own.isEmpty() && own.stream().allMatch(context -> context.tokens() == null);
+    return !own.isEmpty() && own.stream().noneMatch(Context::hasCredentials);
   }
 
   /** Returns a copy with the context added, replacing any of the same name. */

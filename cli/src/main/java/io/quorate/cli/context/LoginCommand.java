@@ -15,6 +15,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.Console;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Parameters;
       "  quorate login http://127.0.0.1:8080 --tenant system --user admin --context staff",
       "  quorate login http://127.0.0.1:8080 --user ada --new-password",
       "  quorate login http://127.0.0.1:8080 --api-key-file nightly.key",
+      "  quorate login https://kv.example.com --tenant shop --issuer-token-file /var/run/quorate/token",
       "  quorate login https://kv.example.com --sso",
       "  quorate login https://kv.example.com --sso --device",
       "  quorate login https://127.0.0.1:8080 --ca data/certs/ca.pem"
@@ -92,6 +94,13 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
       description = "Sign in with the API key in a file, without --user and --tenant.")
   @Nullable Path apiKeyFile;
 
+  @Option(
+      names = "--issuer-token-file",
+      paramLabel = "FILE",
+      description =
+          "Sign in with an issuer's token, such as a service account's. Each later command reads the file again.")
+  @Nullable Path issuerTokenFile;
+
   @Mixin SignOnOptions signOn = new SignOnOptions();
 
   @Option(
@@ -109,24 +118,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    UsageChecks.check(
-        newPasswordFile == null
-            || !Shell.isStream(newPasswordFile)
-            || !(passwordStdin || (passwordFile != null && Shell.isStream(passwordFile))),
-        "only one of the two passwords can come from standard input");
-    signOn.check();
-    UsageChecks.check(
-        !signOn.isChosen
-            || (apiKeyFile == null
-                && passwordFile == null
-                && newPasswordFile == null
-                && !passwordStdin
-                && !changesPassword),
-        "--sso can't be combined with a password or an API key");
-    shell.warnIfIgnored(
-        apiKeyFile != null && (changesPassword || newPasswordFile != null),
-        changesPassword ? "--new-password" : "--new-password-file",
-        "a sign-in by API key does not change the password");
+    checkOptions();
     String server =
         ConnectionOptions.address(
             Objects.requireNonNullElse(
@@ -137,6 +129,20 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     // Store an absolute path, because contexts are used from any working directory.
     String caFile =
         authorities == null ? null : authorities.toAbsolutePath().normalize().toString();
+    if (issuerTokenFile != null) {
+      QuorateClient client =
+          ConnectionOptions.build(
+              server,
+              caFile,
+              ConnectionOptions.byFile(issuerTokenFile.toString(), tenantName),
+              TIMEOUT);
+      Auth.Identity identity = client.auth().whoami();
+      save(
+          context(client, caFile, tenantName, identity.subject())
+              .withIssuerTokenFile(issuerTokenFile),
+          identity.displayName());
+      return ExitCode.OK;
+    }
     TokenStore store = TokenStore.inMemory();
     QuorateClient client = ConnectionOptions.build(server, caFile, store, TIMEOUT);
     Tokens tokens;
@@ -154,24 +160,63 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     } else {
       tokens = signIn(client.auth(), tenantName);
     }
+    save(context(client, caFile, tenantName, userName).withTokens(tokens), displayName);
+    ApiKeyWarning.check(shell, client, tokens.refreshToken());
+    return ExitCode.OK;
+  }
+
+  private void checkOptions() {
+    UsageChecks.check(
+        newPasswordFile == null
+            || !Shell.isStream(newPasswordFile)
+            || !(passwordStdin || (passwordFile != null && Shell.isStream(passwordFile))),
+        "only one of the two passwords can come from standard input");
+    signOn.check();
+    boolean hasSecret =
+        apiKeyFile != null
+            || passwordFile != null
+            || newPasswordFile != null
+            || passwordStdin
+            || changesPassword;
+    UsageChecks.check(
+        !signOn.isChosen || !hasSecret, "--sso can't be combined with a password or an API key");
+    if (issuerTokenFile != null) {
+      UsageChecks.check(
+          !signOn.isChosen && !hasSecret,
+          "--issuer-token-file can't be combined with --sso, a password or an API key");
+      UsageChecks.check(
+          !Shell.isStream(issuerTokenFile)
+              && (Files.isRegularFile(issuerTokenFile) || !Files.exists(issuerTokenFile)),
+          "--issuer-token-file needs a regular file, because later commands read it again");
+    }
+    shell.warnIfIgnored(
+        apiKeyFile != null && (changesPassword || newPasswordFile != null),
+        changesPassword ? "--new-password" : "--new-password-file",
+        "a sign-in by API key does not change the password");
+  }
+
+  private Context context(
+      QuorateClient client, @Nullable String caFile, String tenantName, String userName) {
     String address = client.server().toString();
     String contextName = Objects.requireNonNullElse(name, Context.defaultName(tenantName, address));
-    Context context =
-        new Context(contextName, address, caFile, tenantName, userName, null, null, null)
-            .withTokens(tokens);
+    return Context.signedOut(contextName, address, caFile, tenantName, userName);
+  }
+
+  private void save(Context context, @Nullable String displayName) {
     ContextFile file = new ContextFile(shell.configDirectory());
     String before = file.read().current();
     Contexts unused = file.update(contexts -> contexts.with(context).using(context));
     shell.say(
         "signed in to %s as %s of tenant %s; context %s"
             .formatted(
-                address, RecordFormatter.user(userName, displayName), tenantName, contextName));
-    if (before != null && !before.equals(contextName)) {
+                context.url(),
+                RecordFormatter.user(context.username(), displayName),
+                context.tenant(),
+                context.name()));
+    if (before != null && !before.equals(context.name())) {
       shell.say("This is the current context now. To change back: quorate context use " + before);
     }
-    ConnectionOptions.warnIfOverridden(shell, contextName);
-    ApiKeyWarning.check(shell, client, tokens.refreshToken());
-    return ExitCode.OK;
+    ConnectionOptions.warnIfOverridden(shell, context.name());
   }
 
   private Tokens byProvider(QuorateClient client, TokenStore store)

@@ -22,15 +22,8 @@ public record SavedSessions(Shell shell, String url, Path authorities) {
   /** Returns a client of the saved context. */
   public QuorateClient save(String tenant, String user, Tokens tokens) {
     Context context =
-        new Context(
-                Context.defaultName(tenant, url),
-                url,
-                authorities.toString(),
-                tenant,
-                user,
-                null,
-                null,
-                null)
+        Context.signedOut(
+                Context.defaultName(tenant, url), url, authorities.toString(), tenant, user)
             .withTokens(tokens);
     ContextFile file = new ContextFile(shell.configDirectory());
     Contexts unused = file.update(contexts -> contexts.with(context).using(context));
