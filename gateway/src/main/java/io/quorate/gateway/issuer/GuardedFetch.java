@@ -42,6 +42,9 @@ final class GuardedFetch {
   private static final int MAX_ADDRESSES = 4;
   private static final String JWT = "application/jwt";
 
+  /** A Kubernetes API server offers its keys only as the second type (RFC 7517). */
+  private static final String DOCUMENTS = "application/json, application/jwk-set+json";
+
   /** Resolves a host's name, and may block. */
   interface Resolver {
     InetAddress[] addresses(String host) throws IOException;
@@ -87,7 +90,16 @@ final class GuardedFetch {
    * Fetches a JSON object. A rejected URL or response fails with an IOException for the operator.
    */
   Future<JsonObject> get(String text) {
-    return fetch(text, HttpClientRequest::send, Set.of(200), (response, body) -> json(body));
+    return fetch(
+        text,
+        request -> request.putHeader("Accept", DOCUMENTS).send(),
+        Set.of(200),
+        (response, body) -> json(body));
+  }
+
+  /** Fetches a JSON object with an access token. */
+  Future<JsonObject> get(String text, String accessToken) {
+    return authorized(text, accessToken, DOCUMENTS, (response, body) -> json(body));
   }
 
   /**
@@ -97,6 +109,18 @@ final class GuardedFetch {
    */
   Future<JsonObject> get(
       String text, String accessToken, Function<String, Future<JsonObject>> verify) {
+    return authorized(
+        text,
+        accessToken,
+        "application/json, " + JWT,
+        (response, body) -> isJwt(response) ? verify.apply(body.toString().strip()) : json(body));
+  }
+
+  private Future<JsonObject> authorized(
+      String text,
+      String accessToken,
+      String types,
+      BiFunction<HttpClientResponse, Buffer, Future<JsonObject>> decode) {
     // Netty's error for an invalid header would quote the token.
     if (!accessToken.chars().allMatch(c -> c > ' ' && c <= '~')) {
       return Future.failedFuture(new IOException("the access token is not valid in a header"));
@@ -106,10 +130,10 @@ final class GuardedFetch {
         request ->
             request
                 .putHeader("Authorization", "Bearer " + accessToken)
-                .putHeader("Accept", "application/json, " + JWT)
+                .putHeader("Accept", types)
                 .send(),
         Set.of(200),
-        (response, body) -> isJwt(response) ? verify.apply(body.toString().strip()) : json(body));
+        decode);
   }
 
   private static boolean isJwt(HttpClientResponse response) {

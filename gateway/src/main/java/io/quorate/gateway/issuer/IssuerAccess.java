@@ -15,13 +15,15 @@ import java.util.Set;
  * @param authority PEM file of the CA of their certificates; empty uses Java's trust store
  * @param secrets a directory with the client secrets, in files that are named after their issuers
  * @param proxy an HTTP proxy that tunnels all connections to these hosts
+ * @param kubernetes an issuer whose keys are fetched without regard to the other components
  */
 public record IssuerAccess(
     Set<String> hosts,
     boolean privateAddresses,
     Optional<Path> authority,
     Optional<Path> secrets,
-    Optional<HostPort> proxy) {
+    Optional<HostPort> proxy,
+    Optional<KubernetesIssuer> kubernetes) {
   public static final IssuerAccess NONE =
       new IssuerAccess(Set.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -29,8 +31,25 @@ public record IssuerAccess(
     hosts = Set.copyOf(hosts);
   }
 
+  /** Creates an allowlist without a Kubernetes cluster. */
+  public IssuerAccess(
+      Set<String> hosts,
+      boolean privateAddresses,
+      Optional<Path> authority,
+      Optional<Path> secrets,
+      Optional<HostPort> proxy) {
+    this(hosts, privateAddresses, authority, secrets, proxy, Optional.empty());
+  }
+
+  /** Why this gateway does not fetch the keys of the issuer with that URL; empty if it does. */
+  public Optional<String> objectionToIssuer(String url) {
+    return kubernetes.filter(cluster -> cluster.url().equals(url)).isPresent()
+        ? Optional.empty()
+        : objection(URI.create(url));
+  }
+
   /** Why this gateway does not connect to a URL's host; empty if it does. */
-  public Optional<String> objection(URI url) {
+  Optional<String> objection(URI url) {
     String host = url.getPort() < 0 ? url.getHost() : url.getHost() + ":" + url.getPort();
     return hosts.contains(host)
         ? Optional.empty()

@@ -25,7 +25,7 @@ final class IssuerKeys {
   static final long MAX_OUTAGE_AGE_MS = 6 * MAX_AGE_MS;
   static final long PAUSE_MS = 5_000;
 
-  private final GuardedFetch fetch;
+  private final IssuerDocuments documents;
   private final Clock clock;
   private final String issuer;
   private KeySet keys = new KeySet(List.of());
@@ -39,8 +39,8 @@ final class IssuerKeys {
   /** Why the last completed fetch has failed; null if it has succeeded. */
   private @Nullable ProviderRejection outage;
 
-  IssuerKeys(GuardedFetch fetch, Clock clock, String issuer) {
-    this.fetch = fetch;
+  IssuerKeys(IssuerDocuments documents, Clock clock, String issuer) {
+    this.documents = documents;
     this.clock = clock;
     this.issuer = issuer;
   }
@@ -116,10 +116,9 @@ final class IssuerKeys {
   /** Starts a fetch, or joins the one in flight. */
   private Future<Void> refresh() {
     if (latest.isComplete()) {
-      String separator = issuer.endsWith("/") ? "" : "/";
       latest =
-          fetch
-              .get(issuer + separator + ".well-known/openid-configuration")
+          documents
+              .discovery()
               .compose(this::fetchKeys)
               .andThen(ended -> triedAtMs = clock.millis())
               .recover(this::failed);
@@ -137,8 +136,8 @@ final class IssuerKeys {
     if (!(discovered.getValue("jwks_uri") instanceof String url)) {
       return Future.failedFuture(new IOException("its OpenID configuration has no jwks_uri"));
     }
-    return fetch
-        .get(url)
+    return documents
+        .keySet(url)
         .compose(
             set -> {
               keys = KeySet.parse(issuer, set);

@@ -24,6 +24,7 @@ public final class TokenExchange {
   private final CatalogSource catalogs;
   private final Clock clock;
   private final GuardedFetch fetch;
+  private final Map<String, IssuerDocuments> apiServers;
   private final RejectionLog rejections;
   private final Map<String, IssuerKeys> keys = new HashMap<>();
 
@@ -31,6 +32,14 @@ public final class TokenExchange {
     this.catalogs = catalogs;
     this.clock = clock;
     this.fetch = new GuardedFetch(vertx, access);
+    this.apiServers =
+        access
+            .kubernetes()
+            .map(
+                cluster ->
+                    Map.<String, IssuerDocuments>of(
+                        cluster.url(), IssuerDocuments.AtApiServer.of(vertx, cluster)))
+            .orElse(Map.of());
     this.rejections = new RejectionLog(clock);
   }
 
@@ -106,6 +115,10 @@ public final class TokenExchange {
   IssuerKeys keysOf(IssuerRecord issuer) {
     List<IssuerRecord> all = catalogs.current().getIssuersList();
     keys.keySet().removeIf(url -> all.stream().noneMatch(other -> other.getUrl().equals(url)));
-    return keys.computeIfAbsent(issuer.getUrl(), url -> new IssuerKeys(fetch, clock, url));
+    return keys.computeIfAbsent(issuer.getUrl(), url -> new IssuerKeys(documents(url), clock, url));
+  }
+
+  private IssuerDocuments documents(String url) {
+    return apiServers.getOrDefault(url, new IssuerDocuments.AtIssuer(fetch, url));
   }
 }

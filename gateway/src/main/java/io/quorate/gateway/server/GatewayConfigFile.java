@@ -5,6 +5,7 @@ import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.http.TrustedProxies;
 import io.quorate.gateway.issuer.IssuerAccess;
+import io.quorate.gateway.issuer.KubernetesIssuer;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
@@ -167,7 +168,15 @@ public final class GatewayConfigFile {
             "Directory with the client secrets of single sign-on, in files named after their issuers"),
         Setting.text(
             "auth.issuer_proxy",
-            "HTTP proxy for all connections to issuers, as host:port; their addresses are then not checked"));
+            "HTTP proxy for all connections to issuers, as host:port; their addresses are then not checked"),
+        Setting.text(
+            "auth.kubernetes.issuer",
+            "URL of the issuer whose keys come from a Kubernetes API server; needs the next three settings"),
+        Setting.text("auth.kubernetes.api_server", "That API server, as host:port"),
+        Setting.text("auth.kubernetes.ca", "PEM file that its certificate is verified with"),
+        Setting.text(
+            "auth.kubernetes.token_file",
+            "File with a service account's token for it, which is read for each request"));
   }
 
   static GatewayConfig read(Path file, Map<String, String> environment) {
@@ -260,11 +269,29 @@ public final class GatewayConfigFile {
             settings.flag("auth.issuer_private_addresses"),
             settings.text("auth.issuer_ca").map(name -> settings.file("auth.issuer_ca")),
             settings.text("auth.issuer_secrets").map(name -> settings.file("auth.issuer_secrets")),
-            settings.text("auth.issuer_proxy").map(text -> settings.address("auth.issuer_proxy"))),
+            settings.text("auth.issuer_proxy").map(text -> settings.address("auth.issuer_proxy")),
+            kubernetes(settings)),
         settings.masterKeys(),
         new AuthConfig.TokenLifetimes(
             settings.integer("auth.access_token_ms"), settings.integer("auth.session_ms")),
         proxies(settings));
+  }
+
+  private static Optional<KubernetesIssuer> kubernetes(Settings settings) {
+    if (Stream.of("issuer", "api_server", "ca", "token_file")
+        .allMatch(key -> settings.text("auth.kubernetes." + key).isEmpty())) {
+      return Optional.empty();
+    }
+    String url = settings.required("auth.kubernetes.issuer");
+    if (!url.startsWith("https://")) {
+      throw new ConfigException("auth.kubernetes.issuer: " + url + " is not an https URL");
+    }
+    return Optional.of(
+        new KubernetesIssuer(
+            url,
+            settings.address("auth.kubernetes.api_server"),
+            settings.file("auth.kubernetes.ca"),
+            settings.file("auth.kubernetes.token_file")));
   }
 
   private static TrustedProxies proxies(Settings settings) {

@@ -33,6 +33,10 @@ public final class TestIssuer implements AutoCloseable {
   private static final KeyPair FIRST_RSA = pair("RSA");
 
   public final List<String> requests = new CopyOnWriteArrayList<>();
+
+  /** The Authorization headers of the requests that had one. */
+  final List<String> authorizations = new CopyOnWriteArrayList<>();
+
   volatile String answer = "";
   public volatile String claimedUrl;
   volatile String location = "";
@@ -97,11 +101,12 @@ public final class TestIssuer implements AutoCloseable {
 
   private void handle(HttpServerRequest request) {
     requests.add(request.path());
+    authorizations.addAll(request.headers().getAll("Authorization"));
     if (!location.isEmpty()) {
       request.response().setStatusCode(302).putHeader("Location", location).end();
     } else if (!answer.isEmpty()) {
       request.response().end(answer);
-    } else if (request.path().equals("/realm/.well-known/openid-configuration")) {
+    } else if (request.path().matches("(/realm)?/\\.well-known/openid-configuration")) {
       request
           .response()
           .end(
@@ -112,6 +117,9 @@ public final class TestIssuer implements AutoCloseable {
                   .encode());
     } else if (request.path().startsWith("/oauth/")) {
       request.body().onSuccess(body -> signOn.handle(request, body.toString()));
+    } else if (!request.getHeader("Accept").contains("application/jwk-set+json")) {
+      // As a Kubernetes API server does.
+      request.response().setStatusCode(406).end();
     } else {
       JsonObject keys = keys();
       change.accept(keys.getJsonArray("keys"));

@@ -7,13 +7,17 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TokenExchangeTest {
   private static final Vertx VERTX = Vertx.vertx();
   private static final long NOW = 1_800_000_000L;
+  private static final String CLUSTER = "https://cluster.invalid";
 
   private final TestIssuer issuer = new TestIssuer(VERTX);
   private final MovableClock clock = new MovableClock();
@@ -69,7 +75,7 @@ final class TokenExchangeTest {
     return new TokenExchange(VERTX, catalog, clock, access);
   }
 
-  private static Optional<java.nio.file.Path> authority() {
+  private static Optional<Path> authority() {
     return Optional.of(TestIssuer.file("issuer.pem"));
   }
 
@@ -402,6 +408,68 @@ final class TokenExchangeTest {
                 Set.of(issuer.host()), true, Optional.empty(), Optional.empty(), Optional.empty()));
     assertRefused(ErrorCode.ISSUER_UNAVAILABLE, token); // nobody has signed its certificate
     assertThat(issuer.requests).isEmpty();
+  }
+
+  /** Makes the test's issuer the API server of a cluster, and returns the gateway's token file. */
+  private Path useKubernetes(Path directory, Set<String> hosts, Optional<Path> authority)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "first\n");
+    var cluster =
+        new KubernetesIssuer(
+            CLUSTER, HostPort.parse(issuer.host()), authority().orElseThrow(), file);
+    exchange =
+        exchange(
+            new IssuerAccess(
+                hosts,
+                !hosts.isEmpty(),
+                authority,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(cluster)));
+    catalog.view =
+        catalog.view.toBuilder().addIssuers(record().setName("k8s").setUrl(CLUSTER)).build();
+    return file;
+  }
+
+  @Test
+  void aClustersKeysAreFetchedFromItsApiServerWithTheCurrentToken(@TempDir Path directory)
+      throws IOException {
+    Path file = useKubernetes(directory, Set.of(), Optional.empty());
+    issuer.claimedUrl = CLUSTER;
+    assertThat(identify(issuer.token(claims().put("iss", CLUSTER))).username())
+        .isEqualTo("k8s:ada");
+    assertThat(issuer.requests)
+        .containsExactly("/.well-known/openid-configuration", "/openid/v1/jwks");
+
+    Files.writeString(file, "second");
+    issuer.rotate("r2");
+    clock.seconds.addAndGet(10);
+    assertThat(identify(issuer.token(claims().put("iss", CLUSTER))).username())
+        .isEqualTo("k8s:ada");
+    assertThat(issuer.authorizations)
+        .containsExactly("Bearer first", "Bearer first", "Bearer second", "Bearer second");
+  }
+
+  @Test
+  void theApiServerOfAnotherClusterGivesNoKeys(@TempDir Path directory) throws IOException {
+    useKubernetes(directory, Set.of(), Optional.empty());
+    assertRefused(ErrorCode.ISSUER_UNAVAILABLE, issuer.token(claims().put("iss", CLUSTER)));
+    assertThat(issuer.requests).hasSize(1);
+  }
+
+  @Test
+  void otherIssuersGetNeitherTheApiServerNorItsAuthorityNorItsToken(@TempDir Path directory)
+      throws IOException {
+    String token = issuer.token(claims());
+    useKubernetes(directory, Set.of(), authority());
+    assertRefused(ErrorCode.ISSUER_UNAVAILABLE, token);
+    useKubernetes(directory, Set.of(issuer.host()), Optional.empty());
+    assertRefused(ErrorCode.ISSUER_UNAVAILABLE, token);
+    assertThat(issuer.requests).isEmpty();
+
+    useKubernetes(directory, Set.of(issuer.host()), authority());
+    assertThat(identify(token).username()).isEqualTo("corp:ada");
+    assertThat(issuer.authorizations).isEmpty();
   }
 
   @Test

@@ -123,6 +123,18 @@ final class GatewayConfigFileTest {
   }
 
   @Test
+  void aKubernetesIssuerNeedsAllItsSettings() {
+    String all =
+        MINIMAL
+            + "auth: {kubernetes: {issuer: 'https://k', api_server: 'localhost:6443', ca: secret, token_file: secret}}";
+    assertThat(parse(all).auth().issuers().objectionToIssuer("https://k")).isEmpty();
+    assertThat(parse(all).auth().issuers().objectionToIssuer("https://k/other")).isPresent();
+    assertRefused(all.replace("ca: secret,", ""), "auth.kubernetes.ca");
+    assertRefused(all.replace("issuer: 'https://k',", ""), "auth.kubernetes.issuer");
+    assertRefused(all.replace("https://k", "k"), "not an https URL");
+  }
+
+  @Test
   void aShortSecretIsRefused() throws IOException {
     Files.writeString(directory.resolve("secret"), "short");
     assertRefused(MINIMAL, "16 characters");

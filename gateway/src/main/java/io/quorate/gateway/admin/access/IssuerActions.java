@@ -19,7 +19,6 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.IssuerRecords;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
-import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -123,6 +122,6 @@ public record IssuerActions(CatalogSource catalogs, CatalogClient client, Issuer
         issuer.getSingleSignOn(),
         issuer.getScopesList(),
         DefinitionTags.of(issuer),
-        access.objection(URI.create(issuer.getUrl())).orElse(null));
+        access.objectionToIssuer(issuer.getUrl()).orElse(null));
   }
 }
