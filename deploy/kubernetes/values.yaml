@@ -70,6 +70,9 @@ gateways:
   issuerSecret: ""
   # A secret whose ca.crt verifies the issuers' certificates instead of the public authorities. It becomes auth.issuer_ca.
   issuerCaSecret: ""
+  # The issuer URL of this Kubernetes cluster, so that pods can sign in with their service accounts. It fills in auth.kubernetes. The
+  # gateways then run as the new service account RELEASE-gateway, which lacks any imagePullSecrets of the default account.
+  kubernetesIssuer: ""
   config: {limits: {event_loops: 2}}
   env: []
   annotations: {}

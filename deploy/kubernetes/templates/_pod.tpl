@@ -55,6 +55,12 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{/* A pod's optional service account. If the chart did not own the older field too, Kubernetes would restore a removed name from it. */}}
+{{- define "quorate.account" }}
+serviceAccountName: {{ . }}
+serviceAccount: {{ . }}
+{{- end }}
+
 {{/* The image of a container, and its privileges. */}}
 {{- define "quorate.image" }}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"

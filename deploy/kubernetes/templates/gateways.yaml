@@ -33,10 +33,23 @@ data:
     {{- if .Values.gateways.issuerCaSecret }}
     {{- $_ := mergeOverwrite $config (dict "auth" (dict "issuer_ca" "/etc/quorate-issuer-ca/ca.crt")) }}
     {{- end }}
+    {{- with .Values.gateways.kubernetesIssuer }}
+    {{- $cluster := dict "issuer" . "api_server" "kubernetes.default.svc:443" "ca" "/etc/quorate-kubernetes/ca.crt" "token_file" "/etc/quorate-kubernetes/token" }}
+    {{- $_ := mergeOverwrite $config (dict "auth" (dict "kubernetes" $cluster)) }}
+    {{- end }}
     {{- with .Values.gateways.trustedProxies }}
     {{- $_ := mergeOverwrite $config (dict "auth" (dict "trusted_proxies" .)) }}
     {{- end }}
     {{- toYaml (mergeOverwrite $config .Values.gateways.config) | nindent 4 }}
+{{- if .Values.gateways.kubernetesIssuer }}
+---
+# It needs no role: Kubernetes lets every service account read the issuer's public keys.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}
+  labels: {{- include "quorate.labels" . | nindent 4 }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -81,12 +94,18 @@ spec:
         {{- with .Values.gateways.trustedProxies }}
         quorate/trusted-proxies: {{ toJson . | sha256sum }}
         {{- end }}
+        {{- with .Values.gateways.kubernetesIssuer }}
+        quorate/kubernetes-issuer: {{ . | quote }}
+        {{- end }}
         {{- with .Values.gateways.annotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
       {{- include "quorate.pod" . | indent 6 }}
       automountServiceAccountToken: false
+      {{- if .Values.gateways.kubernetesIssuer }}
+      {{- include "quorate.account" $name | indent 6 }}
+      {{- end }}
       topologySpreadConstraints:
         {{- with .Values.gateways.topologySpreadConstraints }}
         {{- toYaml . | nindent 8 }}
@@ -126,6 +145,9 @@ spec:
             {{- if .Values.gateways.issuerCaSecret }}
             - {name: issuer-ca, mountPath: /etc/quorate-issuer-ca, readOnly: true}
             {{- end }}
+            {{- if .Values.gateways.kubernetesIssuer }}
+            - {name: kubernetes, mountPath: /etc/quorate-kubernetes, readOnly: true}
+            {{- end }}
             - {name: tmp, mountPath: /tmp}
             {{- with .Values.gateways.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
@@ -150,6 +172,13 @@ spec:
         {{- with .Values.gateways.issuerCaSecret }}
         # The secret may also have the authority's private key.
         - {name: issuer-ca, secret: {secretName: {{ . | quote }}, defaultMode: 0440, items: [{key: ca.crt, path: ca.crt}]}}
+        {{- end }}
+        {{- if .Values.gateways.kubernetesIssuer }}
+        - name: kubernetes
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
         {{- end }}
         - {name: tmp, emptyDir: {}}
         {{- with .Values.gateways.extraVolumes }}

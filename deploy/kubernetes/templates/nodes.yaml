@@ -105,7 +105,7 @@ spec:
       {{- include "quorate.pod" . | indent 6 }}
       automountServiceAccountToken: false
       {{- with $accountName }}
-      serviceAccountName: {{ . }}
+      {{- include "quorate.account" . | indent 6 }}
       {{- end }}
       {{- $affinity := deepCopy (.Values.nodes.affinity | default dict) }}
       {{- if .Values.nodes.spread }}

@@ -198,6 +198,20 @@ final class ChartTest {
   }
 
   @Test
+  void gatewaysGetAServiceAccountOnlyForTheClustersIssuer() {
+    Chart chart = Chart.render(Map.of("gateways.kubernetesIssuer", "https://cluster.invalid"));
+    JsonNode pod = tree(chart, "Deployment", "quorate-gateway").at("/spec/template/spec");
+    assertThat(chart.object("ServiceAccount", pod.path("serviceAccountName").asText()))
+        .isNotEmpty();
+    assertThat(pod.path("serviceAccount")).isEqualTo(pod.path("serviceAccountName"));
+    assertThat(pod.findValues("serviceAccountToken")).hasSize(1);
+    assertThat(tree(chart, "ConfigMap", "quorate-gateway").at("/data/gateway.yaml").asText())
+        .contains("issuer: https://cluster.invalid");
+    assertThat(tree(Chart.render(Map.of()), "Deployment", "quorate-gateway").toString())
+        .doesNotContain("serviceAccount");
+  }
+
+  @Test
   void gatewaysFindTheFilesForTheirIssuersInMountedSecrets() {
     Chart chart =
         Chart.render(

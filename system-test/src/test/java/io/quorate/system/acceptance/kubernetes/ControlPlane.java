@@ -38,7 +38,7 @@ final class ControlPlane {
   private final Path directory;
   private final Deque<Process> processes = new ArrayDeque<>();
   private final String token = UUID.randomUUID().toString();
-  private int port;
+  private final int port = ReservedPort.next();
   private HttpClient http;
 
   ControlPlane(Path directory) {
@@ -55,7 +55,8 @@ final class ControlPlane {
     run("kube-scheduler", "--kubeconfig=kubeconfig --secure-port=0 --leader-elect=false");
   }
 
-  private void startControllers(String further) throws Exception {
+  /** Starts no controllers. The URLs are those of the discovery document for service accounts. */
+  void startApiServer(String issuer, String jwksUri) throws Exception {
     Distribution.deleteTree(directory);
     Files.createDirectories(directory);
     String etcd = "http://127.0.0.1:" + ReservedPort.next();
@@ -63,13 +64,13 @@ final class ControlPlane {
         "etcd",
         "--data-dir=etcd --unsafe-no-fsync --listen-peer-urls=http://127.0.0.1:0"
             + (" --listen-client-urls=" + etcd + " --advertise-client-urls=" + etcd));
-    port = ReservedPort.next();
     writeCredentials();
     run(
         "kube-apiserver",
         "--bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none"
             + " --cert-dir=. --token-auth-file=tokens --authorization-mode=RBAC"
-            + " --service-account-key-file=accounts.key --service-account-issuer=test"
+            + " --service-account-key-file=accounts.key"
+            + (" --service-account-issuer=" + issuer + " --service-account-jwks-uri=" + jwksUri)
             + " --service-account-signing-key-file=accounts.key"
             + " --service-cluster-ip-range=10.96.0.0/16"
             + (" --etcd-servers=" + etcd + " --secure-port=" + port));
@@ -81,6 +82,10 @@ final class ControlPlane {
           // The controller manager exits if the server is not healthy within ten seconds.
           return send("GET", "/readyz", "");
         });
+  }
+
+  private void startControllers(String further) throws Exception {
+    startApiServer(url(), url() + "/openid/v1/jwks");
     run(
         "kube-controller-manager",
         "--kubeconfig=kubeconfig --secure-port=0 --leader-elect=false"
@@ -92,6 +97,10 @@ final class ControlPlane {
     for (Process process : processes) {
       process.destroyForcibly().waitFor();
     }
+  }
+
+  String url() {
+    return "https://127.0.0.1:" + port;
   }
 
   int port() {
@@ -116,7 +125,7 @@ final class ControlPlane {
     String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
     HttpResponse<String> response =
         http.send(
-            HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
+            HttpRequest.newBuilder(URI.create(url() + path))
                 .header("Authorization", "Bearer " + token)
                 .header("Content-Type", type)
                 .method(method, BodyPublishers.ofString(body))
