@@ -15,6 +15,11 @@
   <name>Quorate for Spring Boot</name>
   <description>Configuration, a client bean and a health indicator for Spring Boot 3 and 4</description>
 
+  <properties>
+    <spring-cloud-context-boot4.version>5.0.0</spring-cloud-context-boot4.version>
+    <jasypt-spring-boot.version>3.0.5</jasypt-spring-boot.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -114,7 +119,72 @@
           <artifactId>assertj-core</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>com.github.ulisesbocchio</groupId>
+          <artifactId>jasypt-spring-boot</artifactId>
+          <version>${jasypt-spring-boot.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The same classes, compiled for Spring Boot 3, are tested again under Spring Boot 4. -->
+                <id>boot4</id>
+                <phase>${test.phase}</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>boot4</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <boot.major>4</boot.major>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes>
+                    <exclude>org.springframework*:*</exclude>
+                    <exclude>io.micrometer:*</exclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-autoconfigure</artifactId>
+                      <version>${spring-boot-health.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-health</artifactId>
+                      <version>${spring-boot-health.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>org.springframework.cloud</groupId>
+                      <artifactId>spring-cloud-context</artifactId>
+                      <version>${spring-cloud-context-boot4.version}</version>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <classpathDependencyExcludes>
+                    <exclude>org.springframework.boot:spring-boot-health</exclude>
+                  </classpathDependencyExcludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -16,6 +16,7 @@ final class ClusterProbe {
   private final QuorateClient client;
   private final EnvironmentUpdater updater;
   private final ScanRequest scan;
+  private final boolean isRequired;
 
   record ProbeResult(String status, Map<String, Object> details) {}
 
@@ -23,6 +24,7 @@ final class ClusterProbe {
     var settings = QuorateProperties.bind(Binder.get(environment)).health();
     this.client = client.withTimeout(settings.timeout());
     this.updater = updater;
+    isRequired = settings.required();
     String prefix = Optional.ofNullable(settings.prefix()).or(updater::firstPrefix).orElse("");
     scan = ScanRequest.prefix(prefix.getBytes(UTF_8)).withKeysOnly(true).withLimit(1);
   }
@@ -38,7 +40,7 @@ final class ClusterProbe {
     try {
       var unused = client.kv().scan(scan).hasNext();
     } catch (QuorateException e) {
-      status = "DOWN";
+      status = isRequired ? "DOWN" : "STALE";
       details.put("error", e.detail());
     }
     details.put("gateway", client.server().toString());

@@ -9,5 +9,7 @@ public enum ConfigFormat {
   /** The data key is a properties document. */
   PROPERTIES,
   /** The keys are files such as {@code application-prod.yml}. */
-  FILES
+  FILES,
+  /** Each key is one setting of a YAML or JSON file, as {@code kv push} stores it. */
+  YAML_KEYS
 }

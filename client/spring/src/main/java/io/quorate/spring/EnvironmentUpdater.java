@@ -1,5 +1,10 @@
 package io.quorate.spring;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -8,10 +13,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.MutablePropertySources;
 
 /**
  * Keeps the imported folders current while the context runs. Changes and their listeners run one at
@@ -21,17 +26,31 @@ final class EnvironmentUpdater implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(EnvironmentUpdater.class);
 
   private final ApplicationContext context;
-  private final MutablePropertySources sources;
-  private final Map<String, FolderPropertySource> states = new ConcurrentHashMap<>();
+  private final ChangeApplier applier;
+  private final FolderSources sources;
+  private final Map<ConfigFolder, FolderState> applied = new ConcurrentHashMap<>();
+
+  /** The newest state of each folder, if it is not applied. */
+  private final Map<ConfigFolder, FolderState> pending = new LinkedHashMap<>();
+
+  private final Map<String, String> rejections = new ConcurrentHashMap<>();
   private final Map<String, FolderWatch> watches = new ConcurrentHashMap<>();
   private volatile boolean isRunning;
 
-  EnvironmentUpdater(ConfigurableApplicationContext context) {
+  EnvironmentUpdater(ConfigurableApplicationContext context, ChangeApplier applier) {
     this.context = context;
-    sources = context.getEnvironment().getPropertySources();
-    for (var source : sources) {
-      if (source instanceof FolderPropertySource state) {
-        states.put(state.folder().prefix(), state);
+    this.applier = applier;
+    sources = new FolderSources(context.getEnvironment().getPropertySources());
+    sources.folders().forEach(folder -> applied.put(folder, folder.state()));
+    sources
+        .detachedPrefixes()
+        .forEach(prefix -> reject(prefix, "another library has replaced the property source"));
+    Binder binder = Binder.get(context.getEnvironment());
+    for (ConfigFolder folder : applied.keySet()) {
+      if (!folder.settings().hasConnectionOf(QuorateProperties.bind(binder))) {
+        log.warn(
+            "import has another URL or token than the application; repeat it in the file that sets them prefix={}",
+            folder.prefix());
       }
     }
   }
@@ -39,14 +58,13 @@ final class EnvironmentUpdater implements SmartLifecycle {
   @Override
   public void start() {
     isRunning = true;
-    states.forEach(
-        (prefix, state) -> {
-          if (state.folder().isWatched()) {
-            FolderWatch watch = new FolderWatch(state.folder(), this::apply);
-            watches.put(prefix, watch);
-            watch.start();
-          }
-        });
+    for (ConfigFolder folder : applied.keySet()) {
+      if (folder.isWatched()) {
+        FolderWatch watch = new FolderWatch(folder, state -> offer(Map.of(folder, state)));
+        watches.put(folder.prefix(), watch);
+        watch.start();
+      }
+    }
   }
 
   @Override
@@ -61,13 +79,67 @@ final class EnvironmentUpdater implements SmartLifecycle {
     return isRunning;
   }
 
-  private synchronized void apply(FolderPropertySource next) {
+  /** A rejected state is tried again, because it may need a property of another folder. */
+  private synchronized void offer(Map<ConfigFolder, FolderState> states) {
     if (!isRunning) {
       return;
     }
-    String prefix = next.folder().prefix();
-    sources.replace(next.getName(), next);
-    Set<String> keys = next.differencesFrom(Objects.requireNonNull(states.put(prefix, next)));
+    pending.putAll(states);
+    if (!apply(Map.copyOf(pending)) && pending.size() > 1) {
+      // One wrong folder must not hold up the others. The newest may be what they wait for.
+      List<ConfigFolder> folders = new ArrayList<>(pending.keySet());
+      folders.sort(Comparator.comparing(folder -> !states.containsKey(folder)));
+      for (ConfigFolder folder : folders) {
+        FolderState state = pending.get(folder);
+        if (state != null) {
+          apply(Map.of(folder, state));
+        }
+      }
+    }
+  }
+
+  private boolean apply(Map<ConfigFolder, FolderState> states) {
+    Map<ConfigFolder, FolderState> before = new HashMap<>(applied);
+    before.keySet().retainAll(states.keySet());
+    ConfigChange change = new ConfigChange(before, states);
+    try {
+      if (change.keys().isEmpty()) {
+        change.commit();
+      } else {
+        applier.apply(change);
+      }
+    } catch (RejectedChangeException e) {
+      if (states.size() == 1) {
+        reject(states.keySet().iterator().next().prefix(), String.valueOf(e.getMessage()));
+      }
+      return false;
+    } finally {
+      sources.evictCachedNames();
+    }
+    states.forEach(this::accept);
+    states.keySet().forEach(folder -> publish(folder.prefix(), change.keys(folder)));
+    return true;
+  }
+
+  private void accept(ConfigFolder folder, FolderState state) {
+    FolderState previous = Objects.requireNonNull(applied.put(folder, state));
+    pending.remove(folder);
+    rejections.remove(folder.prefix());
+    state.warnings().stream()
+        .filter(warning -> !previous.warnings().contains(warning))
+        .forEach(log::warn);
+  }
+
+  private void reject(String prefix, String reason) {
+    if (!reason.equals(rejections.put(prefix, reason))) {
+      log.warn(
+          "configuration is not current, keeping its properties prefix={} error={}",
+          prefix,
+          reason);
+    }
+  }
+
+  private void publish(String prefix, Set<String> keys) {
     if (!keys.isEmpty()) {
       log.info("configuration changed prefix={} properties={}", prefix, keys.size());
       try {
@@ -79,35 +151,31 @@ final class EnvironmentUpdater implements SmartLifecycle {
   }
 
   /**
-   * Corrects a reload by Spring Cloud, which can be older than the watch, or empty during an
-   * outage.
+   * Corrects a reload by Spring Cloud, which can be invalid, older than the watch, or empty during
+   * an outage.
    */
   synchronized void afterReload() {
-    states.forEach(
-        (prefix, state) -> {
-          if (sources.get(state.getName()) instanceof FolderPropertySource reloaded) {
-            if (reloaded.isLoaded() && !state.folder().isWatched()) {
-              states.put(prefix, reloaded);
-            } else {
-              sources.replace(state.getName(), state);
-            }
-          }
-        });
+    Map<ConfigFolder, FolderState> reloaded = sources.restore();
+    reloaded.entrySet().removeIf(read -> read.getKey().isWatched() || !read.getValue().isLoaded());
+    if (!reloaded.isEmpty()) {
+      offer(reloaded);
+    }
   }
 
   Optional<String> firstPrefix() {
-    return states.keySet().stream().min(String::compareTo);
+    return applied.keySet().stream().map(ConfigFolder::prefix).min(String::compareTo);
   }
 
   /** Returns the prefixes of the folders that are not current, each with the reason. */
   Map<String, String> problems() {
     Map<String, String> problems = new TreeMap<>();
-    states.forEach(
-        (prefix, state) -> {
+    applied.forEach(
+        (folder, state) -> {
           if (!state.isLoaded()) {
-            problems.put(prefix, "not loaded");
+            problems.put(folder.prefix(), "not loaded");
           }
         });
+    problems.putAll(rejections);
     watches.forEach((prefix, watch) -> watch.problem().ifPresent(why -> problems.put(prefix, why)));
     return problems;
   }

@@ -1,18 +1,34 @@
 package io.quorate.spring;
 
 import io.quorate.client.LiveMap;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.logging.DeferredLogFactory;
 
 /** Reads a folder's first state. It uses a live map, because a scan could see half of a restore. */
 final class FolderLoader implements ConfigDataLoader<FolderResource> {
+  private static final ConfigData.Options PLAIN =
+      ConfigData.Options.of(ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
+
+  /** Spring moves such a source above the profile files, and so above all other folders. */
+  private static final ConfigData.Options OF_PROFILE =
+      PLAIN.with(ConfigData.Option.PROFILE_SPECIFIC);
+
   private final Log log;
+
+  /**
+   * The files that have imported a folder without a profile. Spring loads the last folder first.
+   */
+  private final Set<@Nullable ConfigDataResource> parentsOfPlainFolders = new HashSet<>();
 
   FolderLoader(DeferredLogFactory logs) {
     log = logs.getLog(FolderLoader.class);
@@ -20,33 +36,56 @@ final class FolderLoader implements ConfigDataLoader<FolderResource> {
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, FolderResource resource) {
-    if (resource.folder == null) {
+    ConfigFolder folder = resource.folder;
+    if (folder == null) {
       return ConfigData.EMPTY;
     }
+    folder.show(read(folder, resource));
+    var config = folder.settings().config();
+    var profileOptions =
+        config.profilesLast() || !parentsOfPlainFolders.contains(resource.parent)
+            ? OF_PROFILE
+            : PLAIN;
+    var whole = new FolderPropertySource(folder, false);
+    if (resource.isOfProfile) {
+      return new ConfigData(List.of(whole), source -> profileOptions);
+    }
+    parentsOfPlainFolders.add(resource.parent);
     return new ConfigData(
-        List.of(read(resource.folder, resource.isRequired)),
-        ConfigData.Option.IGNORE_IMPORTS,
-        ConfigData.Option.IGNORE_PROFILES);
+        config.format() == ConfigFormat.FILES
+            ? List.of(whole, new FolderPropertySource(folder, true))
+            : List.of(whole),
+        source -> source.equals(whole) ? PLAIN : profileOptions);
   }
 
-  private FolderPropertySource read(ConfigFolder folder, boolean isRequired) {
+  private FolderState read(ConfigFolder folder, FolderResource resource) {
     try (LiveMap map = folder.open()) {
-      FolderPropertySource source = folder.read(map);
+      FolderState state = folder.read(map);
       log.info(
           "configuration loaded prefix=%s properties=%s"
-              .formatted(folder.prefix(), source.getSource().size()));
-      return source;
+              .formatted(folder.prefix(), state.properties().size()));
+      state.warnings().forEach(log::warn);
+      return state;
     } catch (QuorateException e) {
-      if (isRequired) {
+      if (resource.isRequired) {
         throw new IllegalStateException(
-            "can't import quorate:%s: %s; check quorate.url and quorate.token, or make the import optional"
-                .formatted(folder.prefix(), e.detail()),
-            e);
+            "can't import %s: %s; %s".formatted(resource, e.detail(), remedy(resource, e)), e);
       }
       log.warn(
           "optional configuration is unreadable, continuing without it prefix=%s error=%s"
               .formatted(folder.prefix(), e.detail()));
-      return new FolderPropertySource(folder, Map.of(), false);
+      return FolderState.UNREADABLE;
     }
+  }
+
+  private static String remedy(FolderResource resource, QuorateException failure) {
+    if (failure.code() == ErrorCode.PERMISSION_DENIED) {
+      return (resource.isOfProfile ? "each active profile has its own folder, so " : "")
+          + "grant the right with `quorate role update ROLE --add --read '%s'`"
+              .formatted(resource.prefix);
+    }
+    return failure.code() == ErrorCode.UNAUTHENTICATED
+        ? "check quorate.token, quorate.token-file or quorate.issuer-token-file"
+        : "check quorate.url, or make the import optional";
   }
 }

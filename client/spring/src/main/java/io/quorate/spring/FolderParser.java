@@ -21,34 +21,40 @@ import org.springframework.util.StringUtils;
  * Turns the keys of a folder into properties. Immutable.
  *
  * @param names of the files without profile and extension; a later one overrides an earlier one
+ * @param profilesLast whether each file of a profile overrides all files without one
  */
 record FolderParser(
-    ConfigFormat format, String dataKey, List<String> names, List<String> profiles) {
+    ConfigFormat format,
+    String dataKey,
+    List<String> names,
+    List<String> profiles,
+    boolean profilesLast) {
   private static final String ACTIVATE = "spring.config.activate.";
   private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("(?m)^[#!]---[ \\t]*$");
-  private static final Pattern ONE_LINE = Pattern.compile("\\A(.*)\\r?\\n\\z");
   private static final Pattern INSIGNIFICANT = Pattern.compile("\\[0].*|[-_]");
 
-  Map<String, Object> parse(Map<String, KeyValue> keys) {
+  FolderState parse(Map<String, KeyValue> keys) {
     Map<String, Object> properties = new LinkedHashMap<>();
+    Map<String, Object> profileProperties = new LinkedHashMap<>();
     switch (format) {
-      case KEY_VALUE -> keys.forEach((name, record) -> addKey(name, record, properties));
+      case KEY_VALUE ->
+          keys.forEach((name, record) -> KeyProperties.addText(name, record, properties));
+      case YAML_KEYS ->
+          keys.forEach((name, record) -> KeyProperties.addYaml(name, record, properties));
       case YAML, PROPERTIES -> addDocuments(keys.get(dataKey), format, properties);
       case FILES -> {
         for (String name : names) {
           addFiles(keys, name, properties);
-          profiles.forEach(profile -> addFiles(keys, name + "-" + profile, properties));
+          var target =
+              profilesLast || name.equals(names.get(names.size() - 1))
+                  ? profileProperties
+                  : properties;
+          profiles.forEach(profile -> addFiles(keys, name + "-" + profile, target));
         }
+        override(properties, profileProperties);
       }
     }
-    return properties;
-  }
-
-  private static void addKey(String name, KeyValue record, Map<String, Object> properties) {
-    if (!name.isEmpty() && !name.endsWith("/")) {
-      properties.put(
-          name.replace('/', '.'), ONE_LINE.matcher(record.valueText()).replaceFirst("$1"));
-    }
+    return new FolderState(properties, profileProperties, FormatWarnings.find(this, keys), true);
   }
 
   private void addFiles(Map<String, KeyValue> keys, String name, Map<String, Object> properties) {

@@ -1,46 +1,45 @@
 package io.quorate.spring;
 
-import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import org.springframework.core.env.MapPropertySource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.EnumerablePropertySource;
 
 /**
- * One state of a folder. Immutable: a change replaces the source, which also invalidates Spring's
- * caches.
+ * A view of a folder's current state. Libraries such as Jasypt wrap property sources, so a change
+ * has to show through the same object. A wrapper's {@code getSource()} still returns the folder.
+ * Thread-safe.
  */
-final class FolderPropertySource extends MapPropertySource {
-  private final ConfigFolder folder;
-  private final boolean isLoaded;
+final class FolderPropertySource extends EnumerablePropertySource<ConfigFolder> {
+  private final boolean hasOnlyProfileFiles;
 
-  FolderPropertySource(ConfigFolder folder, Map<String, Object> properties, boolean isLoaded) {
-    super(FolderResolver.SCHEME + folder.prefix(), Collections.unmodifiableMap(properties));
-    this.folder = folder;
-    this.isLoaded = isLoaded;
+  FolderPropertySource(ConfigFolder folder, boolean hasOnlyProfileFiles) {
+    super(
+        FolderResolver.SCHEME + folder.prefix() + (hasOnlyProfileFiles ? " (profiles)" : ""),
+        folder);
+    this.hasOnlyProfileFiles = hasOnlyProfileFiles;
   }
 
-  ConfigFolder folder() {
-    return folder;
+  FolderPropertySource copy() {
+    return new FolderPropertySource(source, hasOnlyProfileFiles);
   }
 
-  /** False for the empty source that keeps the place of an optional folder that was unreadable. */
-  boolean isLoaded() {
-    return isLoaded;
-  }
-
-  Set<String> differencesFrom(FolderPropertySource other) {
-    Set<String> names = new TreeSet<>(source.keySet());
-    names.addAll(other.source.keySet());
-    names.removeIf(
-        property -> Objects.deepEquals(getProperty(property), other.getProperty(property)));
-    return names;
-  }
-
-  /** The inherited method prints the values if debug logging is on. */
   @Override
-  public String toString() {
-    return getName();
+  public @Nullable Object getProperty(String property) {
+    return properties().get(property);
+  }
+
+  @Override
+  public boolean containsProperty(String property) {
+    return properties().containsKey(property);
+  }
+
+  @Override
+  public String[] getPropertyNames() {
+    return properties().keySet().toArray(String[]::new);
+  }
+
+  private Map<String, Object> properties() {
+    FolderState state = ConfigChange.visibleState(source);
+    return hasOnlyProfileFiles ? state.profileProperties() : state.properties();
   }
 }

@@ -3,7 +3,10 @@ package io.quorate.spring;
 import io.quorate.client.QuorateClient;
 import io.quorate.spring.QuorateProperties.ConfigSettings;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
@@ -19,6 +22,9 @@ final class FolderResolver implements ConfigDataLocationResolver<FolderResource>
   static final String SCHEME = "quorate:";
 
   private final Log log;
+
+  /** The settings of each folder's first import. Spring creates a resolver for each start. */
+  private final Map<String, QuorateProperties> resolved = new HashMap<>();
 
   FolderResolver(DeferredLogFactory logs) {
     log = logs.getLog(FolderResolver.class);
@@ -44,8 +50,15 @@ final class FolderResolver implements ConfigDataLocationResolver<FolderResource>
     ConfigSettings config = properties.config();
     String paths = location.getNonPrefixedValue(SCHEME);
     if (!config.enabled()) {
-      // Spring rejects a required location without a resource.
-      return List.of(new FolderResource(paths, false, null));
+      return List.of(FolderResource.skipped(paths));
+    }
+    List<String> names = names(config, context.getBinder());
+    List<String> bases = new ArrayList<>(bases(location, config, names));
+    List<ConfigDataLocation> repeated = ProfileImports.find(context, profiles.getAccepted());
+    repeated.forEach(later -> bases.removeAll(bases(later, config, names)));
+    if (bases.isEmpty()) {
+      // Without a resource, Spring checks that the same location is really loaded later.
+      return repeated.contains(location) ? List.of() : List.of(FolderResource.skipped(paths));
     }
     if (properties.url().isEmpty()) {
       if (!location.isOptional()) {
@@ -59,15 +72,32 @@ final class FolderResolver implements ConfigDataLocationResolver<FolderResource>
         new FolderParser(
             config.format(),
             config.dataKey(),
-            names(config, context.getBinder()),
-            profiles.getAccepted());
+            names,
+            profiles.getAccepted(),
+            config.profilesLast());
     QuorateClient client = properties.newClient();
-    return bases(paths, config, parser.names())
-        .flatMap(base -> withProfiles(base, config, parser.profiles()))
-        .distinct()
-        .map(prefix -> new ConfigFolder(prefix, client, parser, config.watch().enabled()))
-        .map(folder -> new FolderResource(folder.prefix(), !location.isOptional(), folder))
-        .toList();
+    List<FolderResource> resources = new ArrayList<>();
+    for (String prefix : prefixes(bases, config, parser.profiles())) {
+      requireOneConnection(prefix, properties);
+      var folder = new ConfigFolder(prefix, properties, client, parser);
+      resources.add(
+          new FolderResource(
+              prefix,
+              !location.isOptional(),
+              !bases.contains(prefix),
+              context.getParent(),
+              folder));
+    }
+    return resources;
+  }
+
+  private void requireOneConnection(String prefix, QuorateProperties properties) {
+    QuorateProperties first = resolved.putIfAbsent(prefix, properties);
+    if (first != null && !first.hasConnectionOf(properties)) {
+      throw new IllegalStateException(
+          "can't import quorate:%s twice with different URLs or tokens; keep only one of the imports"
+              .formatted(prefix));
+    }
   }
 
   private static List<String> names(ConfigSettings config, Binder binder) {
@@ -78,13 +108,26 @@ final class FolderResolver implements ConfigDataLocationResolver<FolderResource>
     return Stream.of(config.defaultContext(), own).distinct().toList();
   }
 
-  private static Stream<String> bases(String paths, ConfigSettings config, List<String> names) {
+  private static List<String> bases(
+      ConfigDataLocation location, ConfigSettings config, List<String> names) {
+    String paths = location.getNonPrefixedValue(SCHEME);
     if (!paths.isBlank()) {
-      return Stream.of(StringUtils.tokenizeToStringArray(paths, ";"));
+      return Stream.of(StringUtils.tokenizeToStringArray(paths, ";"))
+          .map(FolderResolver::asPrefix)
+          .toList();
     }
     return config.format() == ConfigFormat.FILES
-        ? Stream.of(config.prefix())
-        : names.stream().map(name -> asPrefix(config.prefix()) + name);
+        ? List.of(asPrefix(config.prefix()))
+        : names.stream().map(name -> asPrefix(asPrefix(config.prefix()) + name)).toList();
+  }
+
+  private static List<String> prefixes(
+      List<String> bases, ConfigSettings config, List<String> profiles) {
+    return bases.stream()
+        .flatMap(base -> withProfiles(base, config, profiles))
+        .distinct()
+        .sorted(Comparator.comparing(prefix -> config.profilesLast() && !bases.contains(prefix)))
+        .toList();
   }
 
   private static Stream<String> withProfiles(

@@ -8,18 +8,37 @@ final class FolderResource extends ConfigDataResource {
   final String prefix;
   final boolean isRequired;
 
-  /** Null if imports are disabled. */
+  final boolean isOfProfile;
+
+  /** The file with the import; null for an argument or a variable. */
+  final @Nullable ConfigDataResource parent;
+
+  /** Null if the import is skipped. */
   final @Nullable ConfigFolder folder;
 
-  FolderResource(String prefix, boolean isRequired, @Nullable ConfigFolder folder) {
+  FolderResource(
+      String prefix,
+      boolean isRequired,
+      boolean isOfProfile,
+      @Nullable ConfigDataResource parent,
+      @Nullable ConfigFolder folder) {
     this.prefix = prefix;
     this.isRequired = isRequired;
+    this.isOfProfile = isOfProfile;
+    this.parent = parent;
     this.folder = folder;
+  }
+
+  /** Spring rejects a required location without a resource. */
+  static FolderResource skipped(String paths) {
+    return new FolderResource(paths, false, false, null, null);
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof FolderResource resource && prefix.equals(resource.prefix);
+    return other instanceof FolderResource resource
+        && prefix.equals(resource.prefix)
+        && (folder == null) == (resource.folder == null);
   }
 
   @Override

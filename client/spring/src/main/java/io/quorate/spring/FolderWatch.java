@@ -19,13 +19,13 @@ final class FolderWatch implements AutoCloseable {
   private static final long CLOSE_TIMEOUT_MS = 5_000;
 
   private final ConfigFolder folder;
-  private final Consumer<FolderPropertySource> consumer;
+  private final Consumer<FolderState> consumer;
   private final Thread thread = new Thread(this::run, "quorate-config");
   private volatile boolean isClosed;
   private volatile @Nullable LiveMap map;
   private volatile @Nullable String problem;
 
-  FolderWatch(ConfigFolder folder, Consumer<FolderPropertySource> consumer) {
+  FolderWatch(ConfigFolder folder, Consumer<FolderState> consumer) {
     this.folder = folder;
     this.consumer = consumer;
   }
@@ -70,7 +70,7 @@ final class FolderWatch implements AutoCloseable {
         updates.acquire();
         updates.drainPermits();
         try {
-          FolderPropertySource next = folder.read(opened);
+          FolderState next = folder.read(opened);
           problem = null;
           consumer.accept(next);
         } catch (InvalidDocumentException e) {

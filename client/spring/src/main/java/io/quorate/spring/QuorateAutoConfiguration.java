@@ -1,12 +1,12 @@
 package io.quorate.spring;
 
 import io.quorate.client.QuorateClient;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -27,16 +27,17 @@ public final class QuorateAutoConfiguration {
   }
 
   @Bean
-  EnvironmentUpdater quorateEnvironmentUpdater(ConfigurableApplicationContext context) {
-    return new EnvironmentUpdater(context);
+  EnvironmentUpdater quorateEnvironmentUpdater(
+      ConfigurableApplicationContext context, ObjectProvider<ChangeApplier> applier) {
+    return new EnvironmentUpdater(context, applier.getIfAvailable(() -> ConfigChange::commit));
   }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(RefreshScope.class)
   static final class WithSpringCloud {
     @Bean
-    CloudRefresh quorateCloudRefresh(ApplicationContext context, EnvironmentUpdater updater) {
-      return new CloudRefresh(context, updater);
+    CloudRefresh quorateCloudRefresh(ConfigurableApplicationContext context) {
+      return new CloudRefresh(context);
     }
   }
 

@@ -17,6 +17,8 @@ record QuorateProperties(
     @DefaultValue List<URI> url,
     @DefaultValue("") String token,
     @DefaultValue("") String tokenFile,
+    @DefaultValue("") String issuerTokenFile,
+    @DefaultValue("default") String tenant,
     @DefaultValue("") String ca,
     @DefaultValue("10s") Duration timeout,
     @DefaultValue ConfigSettings config,
@@ -28,6 +30,7 @@ record QuorateProperties(
       @DefaultValue("key-value") ConfigFormat format,
       @DefaultValue("data") String dataKey,
       @DefaultValue(",") String profileSeparator,
+      @DefaultValue("false") boolean profilesLast,
       @DefaultValue("config") String prefix,
       @DefaultValue("application") String defaultContext,
       @Nullable String name,
@@ -35,7 +38,10 @@ record QuorateProperties(
 
   record WatchSettings(@DefaultValue("true") boolean enabled) {}
 
-  record HealthSettings(@Nullable String prefix, @DefaultValue("3s") Duration timeout) {}
+  record HealthSettings(
+      @Nullable String prefix,
+      @DefaultValue("3s") Duration timeout,
+      @DefaultValue("true") boolean required) {}
 
   record TestSettings(
       @DefaultValue("false") boolean enabled, @DefaultValue Map<String, String> keys) {}
@@ -51,6 +57,14 @@ record QuorateProperties(
     return properties;
   }
 
+  boolean hasConnectionOf(QuorateProperties other) {
+    return url.equals(other.url) && identity().equals(other.identity());
+  }
+
+  private List<String> identity() {
+    return token.isBlank() ? List.of(tokenFile, issuerTokenFile, tenant) : List.of(token);
+  }
+
   /** Sends no request, so it succeeds while the cluster is unreachable. */
   QuorateClient newClient() {
     QuorateClient.Builder builder =
@@ -59,6 +73,8 @@ record QuorateProperties(
       builder.tokens(TokenStore.of(Tokens.of(token.strip())));
     } else if (!tokenFile.isBlank()) {
       builder.tokens(new RotatingTokenFile(Path.of(tokenFile)));
+    } else if (!issuerTokenFile.isBlank()) {
+      builder.issuerTokenFile(Path.of(issuerTokenFile), tenant.isBlank() ? "default" : tenant);
     }
     if (!ca.isBlank()) {
       builder.ca(Path.of(ca));

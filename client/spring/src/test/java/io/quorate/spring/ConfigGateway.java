@@ -6,12 +6,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A fake gateway with scans and atomic watches of prefixes. */
 final class ConfigGateway implements AutoCloseable {
@@ -19,11 +23,18 @@ final class ConfigGateway implements AutoCloseable {
 
   private final HttpServer server;
   private final Map<String, String> keys = new TreeMap<>();
+  private final Set<String> deleted = new HashSet<>();
   private final Map<HttpExchange, String> watches = new HashMap<>();
   volatile String token = "secret";
+  volatile String readable = "";
+  volatile boolean wasContacted;
 
-  ConfigGateway() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  ConfigGateway() {
+    try {
+      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     server.createContext("/", this::handle);
     server.start();
   }
@@ -32,16 +43,30 @@ final class ConfigGateway implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  synchronized void commit(Map<String, String> puts) {
+  synchronized void commit(Map<String, String> puts, String... deletes) {
+    deleted.addAll(List.of(deletes));
+    deleted.removeAll(puts.keySet());
+    keys.keySet().removeAll(deleted);
     keys.putAll(puts);
     watches.entrySet().removeIf(watch -> !push(watch.getKey(), watch.getValue()));
   }
 
   private synchronized void handle(HttpExchange exchange) throws IOException {
+    wasContacted = true;
+    if (exchange.getRequestURI().getPath().equals("/v1/auth/token")) {
+      var request = JSON.readTree(exchange.getRequestBody());
+      String issued =
+          request.path("tenant").asText() + ":" + request.path("subject_token").asText();
+      respond(
+          exchange, 200, Map.of("access_token", issued, "token_type", "Bearer", "expires_in", 900));
+      return;
+    }
     String prefix =
         exchange.getRequestURI().getQuery().replaceFirst(".*(?:prefix|start)=([^&]*).*", "$1");
     if (!("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
       respond(exchange, 401, Map.of("code", "unauthenticated", "detail", "unknown token"));
+    } else if (!prefix.startsWith(readable)) {
+      respond(exchange, 403, Map.of("code", "permission_denied", "detail", "no right to read"));
     } else if (exchange.getRequestURI().getPath().equals("/v1/watch")) {
       exchange.sendResponseHeaders(200, 0);
       if (push(exchange, prefix)) {
@@ -55,7 +80,14 @@ final class ConfigGateway implements AutoCloseable {
   /** Sends all keys of the prefix; returns false if the client has disconnected. */
   private boolean push(HttpExchange watch, String prefix) {
     try {
-      send(watch, "change", Map.of("changes", records(prefix)));
+      var deletes =
+          deleted.stream()
+              .filter(key -> key.startsWith(prefix))
+              .map(key -> Map.of("type", "delete", "key", key));
+      send(
+          watch,
+          "change",
+          Map.of("changes", Stream.concat(records(prefix).stream(), deletes).toList()));
       send(watch, "progress", Map.of("state", "current", "data_id", "x"));
       return true;
     } catch (IOException e) {

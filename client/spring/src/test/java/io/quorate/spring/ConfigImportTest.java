@@ -7,74 +7,12 @@ import io.quorate.client.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
-import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.EventListener;
 
-final class ConfigImportTest {
-  private final ConfigGateway gateway;
-  private ConfigurableApplicationContext context;
-
-  @ImportAutoConfiguration({
-    QuorateAutoConfiguration.class,
-    Boot3HealthAutoConfiguration.class,
-    RefreshAutoConfiguration.class,
-    ConfigurationPropertiesRebinderAutoConfiguration.class
-  })
-  @EnableConfigurationProperties(Pool.class)
-  static final class Shop {
-    final BlockingQueue<Set<String>> changes = new LinkedBlockingQueue<>();
-
-    @EventListener
-    void changed(QuorateConfigChangedEvent event) {
-      changes.add(event.getKeys());
-    }
-  }
-
-  @ConfigurationProperties("pool")
-  public static final class Pool {
-    volatile int size;
-
-    public void setSize(int size) {
-      this.size = size;
-    }
-  }
-
-  ConfigImportTest() throws IOException {
-    gateway = new ConfigGateway();
-  }
-
-  @AfterEach
-  void noWatchOutlivesTheApplication() throws InterruptedException {
-    try (gateway) {
-      if (context != null) {
-        context.close();
-      }
-      await(
-          () ->
-              Thread.getAllStackTraces().keySet().stream()
-                  .noneMatch(thread -> thread.getName().matches("quorate-(config|live-map)")));
-    }
-  }
-
+final class ConfigImportTest extends ApplicationFixture {
   @Test
   void profilesAndTheApplicationsOwnFolderOverrideTheSharedOne() {
     gateway.commit(Map.of("config/application/a", "1", "config/application/b", "1"));
@@ -108,7 +46,7 @@ final class ConfigImportTest {
   }
 
   @Test
-  void anOptionalFolderArrivesAfterTheTokenIsRotated(@TempDir Path directory) throws Exception {
+  void anOptionalFolderArrivesAfterTheTokenIsRotated() throws Exception {
     Path file = Files.writeString(directory.resolve("token"), "revoked\n");
     gateway.commit(Map.of("shop/a", "1"));
     start("optional:quorate:shop/", "quorate.token=", "quorate.token-file=" + file);
@@ -144,46 +82,52 @@ final class ConfigImportTest {
   }
 
   @Test
-  void aTestIsNeverConnectedToTheRealCluster(@TempDir Path directory) throws IOException {
+  void aTestIsNeverConnectedToTheRealCluster() throws IOException {
     Path file =
         Files.writeString(directory.resolve("test.properties"), "quorate.test.enabled=true");
     assertThatThrownBy(() -> start("quorate:shop/,file:" + file)).hasMessageContaining("too late");
   }
 
-  /** Uses arguments, which override any variables of the shell that runs the test. */
-  private void start(String location, String... properties) {
-    Map<String, String> all = new HashMap<>();
-    all.put("spring.config.import", location);
-    all.put("spring.main.banner-mode", "off");
-    all.put("quorate.url", gateway.url());
-    all.put("quorate.token", "secret");
-    all.put("quorate.timeout", "1m");
-    all.put("quorate.health.timeout", "1m");
-    Stream.of(properties)
-        .map(text -> text.split("=", 2))
-        .forEach(pair -> all.put(pair[0], pair[1]));
-    context =
-        SpringApplication.run(
-            Shop.class, all.entrySet().stream().map(entry -> "--" + entry).toArray(String[]::new));
+  @Test
+  void theTestsRunUnderTheIntendedSpringBoot() {
+    assertThat(SpringBootVersion.getVersion()).startsWith(System.getProperty("boot.major", "3"));
   }
 
-  private String resolve(String text) {
-    return context.getEnvironment().resolvePlaceholders(text);
+  @Test
+  void aClusterThatIsNotRequiredLeavesTheApplicationInService() {
+    start("quorate:shop/", "quorate.health.required=false");
+    gateway.token = "another";
+    assertThat(healthWithDetails()).startsWith("STALE").contains("unknown token");
   }
 
-  private String health() {
-    return context.getBean(HealthIndicator.class).health().getStatus().getCode();
+  @Test
+  void aForbiddenFolderOfAProfileNamesTheMissingRight() {
+    gateway.readable = "shop/";
+    assertThatThrownBy(() -> start("quorate:shop/", "spring.profiles.active=prod"))
+        .hasMessageContaining("--add --read 'shop,prod/'")
+        .hasMessageNotContaining("optional");
   }
 
-  private Set<String> nextChange() throws InterruptedException {
-    return context.getBean(Shop.class).changes.poll(1, TimeUnit.MINUTES);
+  @Test
+  void anIssuersTokenIsExchangedAndReadAgain() throws IOException {
+    Path file = Files.writeString(directory.resolve("jwt"), "a.e30.first");
+    gateway.token = "acme:a.e30.first";
+    gateway.commit(Map.of("shop/a", "1"));
+    start(
+        "quorate:shop/",
+        "quorate.token=",
+        "quorate.issuer-token-file=" + file,
+        "quorate.tenant=acme",
+        "quorate.config.watch.enabled=false");
+    assertThat(resolve("${a} ") + health()).isEqualTo("1 UP");
+    Files.writeString(file, "a.e30.second");
+    gateway.token = "acme:a.e30.second";
+    assertThat(health()).isEqualTo("UP");
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (!condition.getAsBoolean()) {
-      assertThat(deadline - System.nanoTime()).isPositive();
-      Thread.sleep(10);
-    }
+  @Test
+  void aTokenWinsOverAnIssuersToken() {
+    start("quorate:shop/", "quorate.issuer-token-file=" + directory.resolve("absent"));
+    assertThat(health()).isEqualTo("UP");
   }
 }

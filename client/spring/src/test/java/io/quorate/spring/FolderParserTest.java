@@ -5,19 +5,79 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.KeyValue;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.io.ByteArrayResource;
 
 final class FolderParserTest {
   private static Map<String, Object> parse(ConfigFormat format, Map<String, String> values) {
+    return read(format, values).properties();
+  }
+
+  private static FolderState read(ConfigFormat format, Map<String, String> values) {
     Map<String, KeyValue> keys = new TreeMap<>();
     values.forEach(
         (name, value) ->
             keys.put(name, new KeyValue(name.getBytes(UTF_8), value.getBytes(UTF_8), 1, 1, 1)));
-    return new FolderParser(format, "data", List.of("application", "shop"), List.of("prod"))
+    return new FolderParser(format, "data", List.of("application", "shop"), List.of("prod"), false)
         .parse(keys);
+  }
+
+  @Test
+  void aPushedFileHasThePropertiesThatSpringReadsFromIt() throws IOException {
+    String file =
+        """
+        admins: []
+        limits: {}
+        proxy: ~
+        user: null
+        hosts: [a, {ports: [x]}, [y]]
+        routes: {"[/api/1/**]": {to: $1}, 404: gone, 2fa: app}
+        motto: |
+          one line
+        """;
+    var pushed =
+        new HashMap<>(Map.of("admins", "[]", "limits", "{}", "proxy", "~", "user", "null"));
+    pushed.putAll(Map.of("hosts/0", "a", "hosts/1/ports/0", "x", "hosts/2/0", "y"));
+    pushed.putAll(Map.of("routes/[/api/1/**]/to", "$1", "routes/404", "gone", "routes/2fa", "app"));
+    pushed.put("motto", "one line\n");
+    var spring =
+        (EnumerablePropertySource<?>)
+            new YamlPropertySourceLoader()
+                .load("file", new ByteArrayResource(file.getBytes(UTF_8)))
+                .get(0);
+    Map<String, Object> expected = new TreeMap<>();
+    Stream.of(spring.getPropertyNames())
+        .forEach(name -> expected.put(name, spring.getProperty(name)));
+
+    assertThat(parse(ConfigFormat.YAML_KEYS, pushed)).isEqualTo(expected);
+    assertThat(parse(ConfigFormat.FILES, Map.of("application.yml", file))).isEqualTo(expected);
+  }
+
+  @Test
+  void theDefaultFormatKeepsTextsAndWarnsOfThem() {
+    var state = read(ConfigFormat.KEY_VALUE, Map.of("home", "~", "to/[/a]", "b"));
+    assertThat(state.properties()).isEqualTo(Map.of("home", "~", "to.[/a]", "b"));
+    assertThat(state.warnings()).singleElement().asString().contains("yaml-keys", "key=home");
+  }
+
+  @Test
+  void keysOfAnotherFormatGetAWarning() {
+    var file = Map.of("application.yml", "a: 1");
+    assertThat(read(ConfigFormat.KEY_VALUE, file).warnings())
+        .singleElement()
+        .asString()
+        .contains("format=files", "key=application.yml");
+    assertThat(read(ConfigFormat.FILES, file).warnings()).isEmpty();
+    assertThat(read(ConfigFormat.FILES, Map.of("a", "1")).warnings()).hasSize(1);
+    assertThat(read(ConfigFormat.YAML, Map.of("a", "1")).warnings()).hasSize(1);
   }
 
   @Test
