@@ -1,7 +1,5 @@
 package io.quorate.spring;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,23 +83,37 @@ final class EnvironmentUpdater implements SmartLifecycle {
       return;
     }
     pending.putAll(states);
-    if (!apply(Map.copyOf(pending)) && pending.size() > 1) {
-      // One wrong folder must not hold up the others. The newest may be what they wait for.
-      List<ConfigFolder> folders = new ArrayList<>(pending.keySet());
-      folders.sort(Comparator.comparing(folder -> !states.containsKey(folder)));
-      for (ConfigFolder folder : folders) {
-        FolderState state = pending.get(folder);
-        if (state != null) {
-          apply(Map.of(folder, state));
-        }
+    boolean hasDifferences = !changeTo(states).keys().isEmpty();
+    if (apply(states)) {
+      if (hasDifferences) {
+        applyEachPending();
+      }
+    } else if (states.size() > 1) {
+      applyEachPending();
+    } else if (pending.size() > 1) {
+      // The folders of one transaction may be valid only together.
+      apply(Map.copyOf(pending));
+    }
+  }
+
+  private void applyEachPending() {
+    for (ConfigFolder folder : List.copyOf(pending.keySet())) {
+      // A listener can have applied it through a reload.
+      FolderState state = pending.get(folder);
+      if (state != null) {
+        apply(Map.of(folder, state));
       }
     }
   }
 
-  private boolean apply(Map<ConfigFolder, FolderState> states) {
+  private ConfigChange changeTo(Map<ConfigFolder, FolderState> states) {
     Map<ConfigFolder, FolderState> before = new HashMap<>(applied);
     before.keySet().retainAll(states.keySet());
-    ConfigChange change = new ConfigChange(before, states);
+    return new ConfigChange(before, states);
+  }
+
+  private boolean apply(Map<ConfigFolder, FolderState> states) {
+    ConfigChange change = changeTo(states);
     try {
       if (change.keys().isEmpty()) {
         change.commit();

@@ -119,6 +119,15 @@ final class BeanRefreshTest extends ApplicationFixture {
   }
 
   @Test
+  void foldersThatNeedEachOtherAreAppliedTogether() throws InterruptedException {
+    Database database = startWith(Map.of());
+    commitRejected(Map.of("shop/db/port", "${a}", "shop/b", "2"));
+    gateway.commit(Map.of("base/pool/size", "${b}", "base/a", "81"));
+    await(() -> health().equals("UP"));
+    assertThat(database.port).isEqualTo(81);
+  }
+
+  @Test
   void aManualRefreshAppliesNoWrongValue() {
     Database database =
         startWith(Map.of("shop/db/host", "old"), "quorate.config.watch.enabled=false");
