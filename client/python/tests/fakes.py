@@ -1,5 +1,7 @@
-"""A gateway that follows a script, and its replies."""
+"""A gateway that follows a script, its replies, and ways to wait."""
 
+import asyncio
+import functools
 import json
 import threading
 import time
@@ -18,6 +20,46 @@ def eventually(condition):
         time.sleep(0.01)
 
 
+async def until(condition):
+    deadline = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < deadline
+        await asyncio.sleep(0.01)
+
+
+async def other_tasks_end():
+    while others := asyncio.all_tasks() - {asyncio.current_task()}:
+        _, pending = await asyncio.wait(others, timeout=PATIENCE)
+        assert not pending
+
+
+def in_loop(test):
+    return functools.wraps(test)(lambda **fixtures: asyncio.run(test(**fixtures)))
+
+
+class OnLoop:
+    """An `AsyncClient` on another thread's loop, so that one test serves both clients."""
+
+    def __init__(self, *arguments, **options):
+        self.client = quorate.AsyncClient(*arguments, **options)
+        self.loop = asyncio.new_event_loop()
+        self.thread = threading.Thread(target=self.loop.run_forever, daemon=True)
+
+    def __getattr__(self, name):
+        call = getattr(self.client, name)
+        return lambda *args: asyncio.run_coroutine_threadsafe(call(*args), self.loop).result()
+
+    def __enter__(self):
+        self.thread.start()
+        return self
+
+    def __exit__(self, *_):
+        self.close()
+        self.loop.call_soon_threadsafe(self.loop.stop)
+        self.thread.join()
+        self.loop.close()
+
+
 class ScriptedGateway(ThreadingHTTPServer):
     """Serves each request with the next reply, and repeats the last one."""
 
@@ -33,6 +75,9 @@ class ScriptedGateway(ThreadingHTTPServer):
     def client(self, timeout=PATIENCE):
         return quorate.Client(self.url, "token", timeout=timeout)
 
+    def async_client(self):
+        return quorate.AsyncClient(self.url, "token", timeout=PATIENCE)
+
     def server_close(self):
         self.shutdown()
         super().server_close()
@@ -40,7 +85,7 @@ class ScriptedGateway(ThreadingHTTPServer):
 
 class Handler(BaseHTTPRequestHandler):
     def serve(self):
-        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         replies, requests = self.server.replies, self.server.requests
         requests.append(self)
         with suppress(OSError):  # The client has given up.

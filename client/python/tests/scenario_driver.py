@@ -1,5 +1,10 @@
-"""Runs the commands of LibraryScenariosIT. The class LibraryDriver describes them."""
+"""Runs the commands of LibraryScenariosIT. The class LibraryDriver describes them.
 
+The argument, `blocking` or `asyncio`, selects the client.
+"""
+
+import asyncio
+import inspect
 import random
 import sys
 import threading
@@ -8,12 +13,19 @@ import quorate
 from quorate import op
 
 
+async def result_of(call):
+    return await call if inspect.isawaitable(call) else call
+
+
 class Driver:
-    def open(self, urls, token, prefix):
-        self.client = quorate.Client(urls, token, timeout=120)
+    def __init__(self, kind):
+        self.kind = kind
+
+    async def open(self, urls, token, prefix):
+        self.client = self.kind(urls, token, timeout=120)
         self.prefix = prefix
         self.wrong_states = 0
-        self.map = self.client.live_map(prefix)
+        self.map = await result_of(self.client.live_map(prefix))
         self.map.add_listener(self.audit)
         return "ok"
 
@@ -21,10 +33,10 @@ class Driver:
         if sum(int(record.text) for record in update.snapshot.values()) != 0:
             self.wrong_states += 1
 
-    def transfer(self):
+    async def transfer(self):
         account = f"{self.prefix}account-{random.randrange(32)}"
         steps = [op.increment(self.prefix + "count"), op.increment(account, -1)]
-        return self.client.transaction(then=steps).results[0]
+        return (await result_of(self.client.transaction(then=steps))).results[0]
 
     def state(self):
         return " ".join(f"{name}={record.text}" for name, record in sorted(self.map.items()))
@@ -36,8 +48,8 @@ class Driver:
         failure = self.map.failure
         return failure.code if failure else "none"
 
-    def lock(self, ttl):
-        self.held = self.client.lock(self.prefix, ttl=int(ttl))
+    async def lock(self, ttl):
+        self.held = await result_of(self.client.lock(self.prefix, ttl=int(ttl)))
         self.loss = loss = threading.Event()
         self.held.on_lost(lambda _: loss.set())
         return self.held.fencing_token
@@ -48,22 +60,29 @@ class Driver:
     def notified(self):
         return self.loss.is_set()
 
-    def guarded(self):
+    async def guarded(self):
         write = op.increment("guarded/" + self.prefix)
-        return self.client.transaction(when=[self.held.while_held()], then=[write]).succeeded
+        return (
+            await result_of(self.client.transaction(when=[self.held.while_held()], then=[write]))
+        ).succeeded
 
-    def close(self):
-        self.client.close()
+    async def close(self):
+        await result_of(self.client.close())
         return "ok"
 
 
-if __name__ == "__main__":
-    driver = Driver()
-    for line in sys.stdin:
+async def serve(driver):
+    while line := await asyncio.to_thread(sys.stdin.readline):
         command, *arguments = line.split()
         try:
-            result = getattr(driver, command)(*arguments)
+            result = await result_of(getattr(driver, command)(*arguments))
         except quorate.QuorateError as error:
             print(error, file=sys.stderr)
             result = error.code
         print(str(result).lower(), flush=True)
+
+
+if __name__ == "__main__":
+    asyncio.run(
+        serve(Driver({"blocking": quorate.Client, "asyncio": quorate.AsyncClient}[sys.argv[1]]))
+    )

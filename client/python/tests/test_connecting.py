@@ -1,7 +1,3 @@
-import os
-import ssl
-import subprocess
-
 import pytest
 from fakes import PATIENCE, reply
 
@@ -19,19 +15,6 @@ def test_an_invalid_token_is_not_quoted(scripted):
     with pytest.raises(quorate.AuthenticationError) as raised:
         quorate.Client(scripted().url, "secret\nsecret").get("k")
     assert "secret" not in str(raised.value)
-
-
-@pytest.fixture
-def tls(tmp_path):
-    """A server's context, whose certificate is in the file `ca`."""
-    command = (
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out ca"
-        " -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
-    )
-    subprocess.run(command.split(), cwd=tmp_path, check=True)
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(tmp_path / "ca", tmp_path / "key")
-    return context
 
 
 def test_a_rejected_certificate_is_not_retried(scripted, tls, monkeypatch):
@@ -102,23 +85,3 @@ def test_an_invalid_url_is_not_quoted(url):
     with pytest.raises(ValueError, match="URL") as raised:
         quorate.Client(url, "token")
     assert "secret" not in str(raised.value)
-
-
-@pytest.fixture
-def proxy(scripted, monkeypatch):
-    """A proxy that rejects everything. The name localhost counts as a remote host."""
-    proxy = scripted(reply("", 403))
-    for name in list(os.environ):
-        if name.lower().endswith("_proxy"):
-            monkeypatch.delenv(name)
-    monkeypatch.setenv("all_proxy", proxy.url)
-    monkeypatch.setattr("quorate._gateways._is_loopback", lambda host: host != "localhost")
-    return proxy
-
-
-def test_only_remote_gateways_use_the_proxy_and_a_denied_tunnel_writes_nothing(scripted, proxy):
-    sidecar = scripted(reply("", 401))
-    urls = [f"https://localhost:{sidecar.server_port}", sidecar.url]
-    with pytest.raises(quorate.AuthenticationError):
-        quorate.Client(urls, "token", timeout=PATIENCE).put("k", "v")
-    assert {request.command for request in proxy.requests} == {"CONNECT"}

@@ -19,9 +19,9 @@ class SkippingClock:
         self.now, self.running = 0, threading.Event()
         wait = Renewal.wait
 
-        def skip(renewal, timeout):
+        async def skip(renewal, timeout):
             if threading.current_thread().name != "quorate-lease":
-                return wait(renewal, timeout)
+                return await wait(renewal, timeout)
             self.running.wait()
             self.now += timeout
             return renewal.loss()

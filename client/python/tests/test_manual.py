@@ -13,7 +13,8 @@ ROOT = Path(__file__).parents[3]
 
 
 def test_the_tutorial_prints_what_it_says(quorate_tenant, capsys, monkeypatch):
-    monkeypatch.setitem(quorate.Client.__init__.__kwdefaults__, "timeout", PATIENCE)
+    for kind in (quorate.Client, quorate.AsyncClient):
+        monkeypatch.setitem(kind.__init__.__kwdefaults__, "timeout", PATIENCE)
     tutorial = (ROOT / "docs/using/PYTHON.md").read_text().split("\n## Tutorial\n")[1]
     code = "".join(re.findall(r"```python\n(.*?)```", tutorial, re.DOTALL))
     exec(code, {})

@@ -6,7 +6,7 @@ import pytest
 from fakes import PATIENCE, drop, eventually, problem, reply, silence, stream
 
 import quorate
-from quorate._gateways import Gateways
+from quorate._blocking.connections import BlockingRoundTrip
 
 
 @pytest.mark.parametrize(
@@ -14,15 +14,15 @@ from quorate._gateways import Gateways
 )
 def test_a_write_fails_over_with_its_idempotency_key(scripted, failure, monkeypatch):
     first, second = scripted(failure), scripted(reply(7))
-    send = Gateways.send
+    send = BlockingRoundTrip.send
 
-    def skip_the_silence(gateways, request):
+    async def skip_the_silence(trip, request):
         assert request.extensions["timeout"]["read"] <= PATIENCE / 2
         if failure is silence and request.url.port == first.server_port:
             request.extensions["timeout"]["read"] = 0.01
-        return send(gateways, request)
+        return await send(trip, request)
 
-    monkeypatch.setattr(Gateways, "send", skip_the_silence)
+    monkeypatch.setattr(BlockingRoundTrip, "send", skip_the_silence)
     with quorate.Client(f"{first.url}, {second.url}/", "token", timeout=PATIENCE) as client:
         assert client.increment("n") == 7
         client.increment("n")

@@ -5,7 +5,7 @@ import pytest
 from fakes import PATIENCE, change, event, problem, progress, silence, stream
 
 import quorate
-from quorate._gateways import Gateways
+from quorate._blocking.connections import BlockingRoundTrip
 
 
 def test_a_watch_has_puts_deletes_and_previous_records(client):
@@ -39,14 +39,14 @@ def test_a_revoked_token_ends_a_watch(scripted):
 
 
 def test_an_idle_watch_outlasts_the_timeout_until_another_thread_closes_it(scripted, monkeypatch):
-    send = Gateways.send
+    send = BlockingRoundTrip.send
 
-    def shorten_the_timeout_after_the_headers(gateways, request):
-        response = send(gateways, request)
+    async def shorten_the_timeout_after_the_headers(trip, request):
+        response = await send(trip, request)
         request.extensions["timeout"]["read"] = 0.01
         return response
 
-    monkeypatch.setattr(Gateways, "send", shorten_the_timeout_after_the_headers)
+    monkeypatch.setattr(BlockingRoundTrip, "send", shorten_the_timeout_after_the_headers)
     gateway = scripted(stream(progress(1), silence))
     watch = gateway.client().watch()
     connections, start = len(gateway.requests), time.monotonic()

@@ -3,7 +3,15 @@
 import pkgutil
 
 from . import compare, op
-from ._client import Client
+from ._asyncio.client import AsyncClient
+from ._asyncio.lease import AsyncLease, AsyncLock
+from ._asyncio.live_map import AsyncLiveMap
+from ._asyncio.watch import AsyncWatch
+from ._blocking.client import Client
+from ._blocking.keys import Scan
+from ._blocking.lease import Lease, Lock
+from ._blocking.live_map import LiveMap
+from ._blocking.watch import Watch
 from ._draft import Difference, Update
 from ._errors import (
     AuthenticationError,
@@ -16,18 +24,20 @@ from ._errors import (
     QuorateError,
     UnavailableError,
 )
-from ._lease import Lease
-from ._live_map import LiveMap
-from ._lock import Lock
 from ._records import Change, Expiry, Record, WatchEvent, WriteResult
-from ._scan import Scan
+from ._scan import AsyncScan
 from ._transaction import Comparison, Operation, Rows, TransactionResult
-from ._watch import Watch
 
 # The stubs that protoc generates for gRPC are in quorate.v1, in another directory.
 __path__ = pkgutil.extend_path(__path__, __name__)
 
 __all__ = [
+    "AsyncClient",
+    "AsyncLease",
+    "AsyncLiveMap",
+    "AsyncLock",
+    "AsyncScan",
+    "AsyncWatch",
     "AuthenticationError",
     "Change",
     "Client",

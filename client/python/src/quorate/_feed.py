@@ -1,8 +1,7 @@
 """Keeps a live map current. See "Keep a copy of a prefix" in docs/reference/COORDINATION.md."""
 
 import logging
-import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, replace
 
 from ._clock import now
@@ -11,7 +10,7 @@ from ._encoding import Json
 from ._errors import CompactedError, QuorateError, UnavailableError, decoding
 from ._records import Record
 from ._retries import backoff
-from ._scan import Scan
+from ._scan import AsyncScan
 from ._stream import Stream
 from ._transport import Transport
 
@@ -30,14 +29,14 @@ class State:
 
 
 class Feed:
-    """A thread that scans and watches. It replaces `state` as a whole, so readers need no lock."""
+    """A loop that scans and watches. It replaces `state` as a whole, so readers need no lock."""
 
     def __init__(
         self,
         transport: Transport,
         selection: Selection,
         state: State,
-        notify: Callable[[Update], None],
+        notify: Callable[[Update], Awaitable[None]],
     ) -> None:
         self.state = state
         self._transport = transport
@@ -49,21 +48,25 @@ class Feed:
         self._is_resuming = False
         self._failures = 0
         self._has_published = False
-        self._settled = threading.Event()
-        self._changed = threading.Condition()
+        self._settled = transport.runtime.flag()
+        self._changed = transport.runtime.flag()
         self._was_unavailable = False
 
-    def load(self) -> None:
+    @property
+    def closed(self) -> bool:
+        return self._stream.closed
+
+    async def load(self) -> None:
         """Starts, and waits for the first state."""
-        self._scan()
+        await self._scan()
         self.start()
-        self._settled.wait(self._transport.timeout)
+        await self._settled.wait(self._transport.timeout)
         failure = self.state.failure
         if not self._has_published:
             raise failure or UnavailableError("deadline_exceeded", "the watch did not catch up")
 
     def start(self) -> None:
-        threading.Thread(target=self._follow, name="quorate-live-map", daemon=True).start()
+        self._transport.runtime.spawn(self.run(), "quorate-live-map")
 
     def close(self) -> None:
         # A forked child must not take the lock, which the fork may have copied while it was held.
@@ -71,56 +74,60 @@ class Feed:
             self._stream.close()
             self._wake_waiters()
 
-    def wait_for_change(self, seen: State, seconds: float) -> None:
-        with self._changed:
-            self._changed.wait_for(
-                lambda: self.state is not seen or self._stream.closed,
-                min(seconds, threading.TIMEOUT_MAX),
-            )
+    async def wait_for_change(self, seen: State, seconds: float) -> None:
+        changed = self._changed
+        if self.state is seen and not self.closed:
+            await changed.wait(seconds)
+
+    async def run(self) -> None:
+        try:
+            await self._follow()
+        finally:
+            self.close()  # An event loop cancels its tasks when it ends.
 
     def _wake_waiters(self) -> None:
-        with self._changed:
-            self._changed.notify_all()
+        changed, self._changed = self._changed, self._transport.runtime.flag()
+        changed.set()
 
-    def _follow(self) -> None:
+    async def _follow(self) -> None:
         while not self._stream.closed:
             try:
                 with decoding():
-                    self._step()
+                    await self._step()
             except QuorateError as error:
-                self._recover(error)
+                await self._recover(error)
             except Exception as cause:
                 # Without this thread, the map would go stale and report no failure.
                 _logger.exception("live map failed prefix=%r", self._selection.prefix)
-                self._recover(QuorateError("internal", f"unexpected {type(cause).__name__}"))
+                await self._recover(QuorateError("internal", f"unexpected {type(cause).__name__}"))
 
-    def _step(self) -> None:
+    async def _step(self) -> None:
         if self._stream.position is None:
-            self._scan()
-        event = self._stream.read()
+            await self._scan()
+        event = await self._stream.read()
         for change in event.changes:
             self._draft.apply(change.key, change.record)
         self._draft.require_within_bounds()
         if event.name == "progress":
-            self._progress(event.data)
+            await self._progress(event.data)
 
-    def _scan(self) -> None:
+    async def _scan(self) -> None:
         self._draft = Draft(self._selection, self.state.records)
         self._data_id, self._is_resuming = None, False
-        scan = Scan(self._transport, {"prefix": self._selection.prefix or None})
-        for record in scan:
+        scan = await AsyncScan.open(self._transport, {"prefix": self._selection.prefix or None})
+        async for record in scan:
             self._draft.apply(record.key, record)
             self._draft.require_within_bounds()
         self._stream.position = scan.position
 
-    def _progress(self, data: Json) -> None:
+    async def _progress(self, data: Json) -> None:
         data_id = data.get("data_id", "")
         if self._is_resuming and data_id != self._data_id:
             raise CompactedError("revision_compacted", "the tenant's data was restored or replaced")
         self._data_id, self._is_resuming = data_id, False
         match data["state"]:
             case "current":
-                self._publish(now() - data.get("lag_ms", 0) / 1000)
+                await self._publish(now() - data.get("lag_ms", 0) / 1000)
             case "restoring":
                 self._fail(UnavailableError("unavailable", "a revert or a restore writes the keys"))
             case "unavailable":
@@ -130,7 +137,7 @@ class Feed:
                     self._is_resuming = True
         self._was_unavailable = data["state"] == "unavailable" and not self._is_resuming
 
-    def _publish(self, current_at: float) -> None:
+    async def _publish(self, current_at: float) -> None:
         if self.state.failure:
             _logger.info("live map is current again prefix=%r", self._selection.prefix)
         update = self._draft.commit()
@@ -139,14 +146,16 @@ class Feed:
         self._has_published = True
         self._failures = 0
         if update.differences:
-            self._notify(update)
+            await self._notify(update)
         self._settled.set()
 
-    def _recover(self, error: QuorateError) -> None:
+    async def _recover(self, error: QuorateError) -> None:
         self._stream.disconnect()
-        if error.code == "closed":  # A closing client misses a map that is still loading.
+        if error.code == "closed":
             self.close()
-        self._fail(error)
+        # A stream ends with its token, which is no failure if the next token works.
+        if error.code != "token_expired" or self._failures:
+            self._fail(error)
         self._is_resuming = isinstance(error, UnavailableError) or error.code == "token_expired"
         if not self._is_resuming:
             self._stream.position = None
@@ -154,7 +163,7 @@ class Feed:
                 self._settled.set()
         is_too_large = error.code == "range_too_large"
         max_delay = _MAX_DELAY_WHILE_TOO_LARGE_SECONDS if is_too_large else _MAX_DELAY_SECONDS
-        self._stream.pause(backoff(self._failures, max_delay))
+        await self._stream.pause(backoff(self._failures, max_delay))
         self._failures += 1
 
     def _fail(self, error: QuorateError) -> None:

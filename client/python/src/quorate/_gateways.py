@@ -1,37 +1,35 @@
-"""The connections to a cluster's gateways."""
+"""A cluster's gateways, and how to connect to each."""
 
 import os
 import ssl
-from collections.abc import Sequence
-from ipaddress import ip_address
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from typing import TypeVar
 
 import httpx
 
-from ._errors import QuorateError
+from ._errors import PermissionDeniedError, QuorateError
+from ._proxies import proxy_for
+
+Pool = TypeVar("Pool", httpx.Client, httpx.AsyncClient)
 
 # Each waiting thread needs one connection. With a cap, watches could starve the renewal of leases.
 _LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=32)
+_forbidden: list[set[str]] = []
 
 
 class Gateways:
-    """The gateway in use, and a connection pool for each process.
+    """The gateway in use, and the settings of connections.
 
     Thread-safe without a lock, because a fork could copy a lock while it is held.
     """
 
     def __init__(self, urls: Sequence[str], ca: str | os.PathLike[str] | None) -> None:
         self._urls = list(dict.fromkeys(_validated(url) for url in urls))
-        # HTTP_PROXY must not divert the requests to a test server or a sidecar.
-        self._direct = [url for url in self._urls if _is_loopback(httpx.URL(url).host)]
         self.current = self._urls[0]
         self._closed = False
-        self._pools: dict[int, httpx.Client] = {}
-        # Loading the authorities takes time, which plain HTTP does not need.
-        self._tls = (
-            ssl.create_default_context(cafile=ca)
-            if any(url.startswith("https:") for url in self._urls)
-            else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        )
+        self._ca = ca and os.path.abspath(ca)
+        self._tls = self._new_tls()
 
     def __len__(self) -> int:
         return len(self._urls)
@@ -41,40 +39,51 @@ class Gateways:
         if self.current == url:
             self.current = self._urls[(self._urls.index(url) + 1) % len(self._urls)]
 
-    def send(self, request: httpx.Request) -> httpx.Response:
-        """Returns the response before its body is read."""
-        self._require_open()
-        pid = os.getpid()
-        pool = self._pools.get(pid) or self._pools.setdefault(
-            pid,
-            httpx.Client(
-                verify=self._tls,
-                limits=_LIMITS,
-                trust_env=self._direct != self._urls,
-                mounts=dict.fromkeys(self._direct),
-            ),
-        )
+    def new_pool(self, kind: type[Pool], url: str) -> Pool:
+        if not isinstance(self._tls, ssl.SSLContext):
+            # gevent has replaced the class, and the old one can't wrap gevent's sockets.
+            self._tls = self._new_tls()
         try:
-            return pool.send(request, stream=True)
-        except RuntimeError:
-            self._require_open()  # Another thread may have closed the pool since the first check.
-            raise
+            return kind(verify=self._tls, limits=_LIMITS, trust_env=False, proxy=proxy_for(url))
+        except ImportError:
+            reason = "a SOCKS proxy needs the package httpx[socks]"
+        except (ValueError, httpx.InvalidURL):
+            reason = "its URL is invalid"  # The cause may quote a password.
+        detail = f"can't use the proxy for {url}: {reason}; to bypass it, add the host to NO_PROXY"
+        raise QuorateError("invalid_argument", detail)
 
     def close(self) -> None:
         self._closed = True
-        if pool := self._pools.get(os.getpid()):
-            pool.close()
 
-    def _require_open(self) -> None:
+    def require_usable(self, url: str) -> None:
         if self._closed:
             raise QuorateError("closed", "the client was closed")
+        if any(url in urls for urls in _forbidden):
+            raise PermissionDeniedError(
+                "permission_denied",
+                f"this test uses the test server, but the client uses {url} from QUORATE_URL;"
+                " create the client in the test, or set pytest's option quorate_isolation=session",
+            )
+
+    def _new_tls(self) -> ssl.SSLContext:
+        # Loading the authorities takes time, which plain HTTP does not need.
+        if any(url.startswith("https:") for url in self._urls):
+            return ssl.create_default_context(cafile=self._ca)
+        return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
 
-def _is_loopback(host: str) -> bool:
+@contextmanager
+def forbidden(urls: Sequence[str]) -> Iterator[None]:
+    """Keeps all clients of this process from these gateways, for the pytest plugin."""
+    valid = set()
+    for url in urls:
+        with suppress(ValueError):  # No client can have an invalid URL.
+            valid.add(_validated(url))
+    _forbidden.append(valid)
     try:
-        return ip_address(host).is_loopback
-    except ValueError:
-        return host == "localhost"
+        yield
+    finally:
+        _forbidden.remove(valid)
 
 
 def _validated(text: str) -> str:

@@ -5,7 +5,7 @@ from functools import partial
 
 from ._encoding import Data, Query, to_bytes, to_duration, to_path
 from ._errors import QuorateError
-from ._lease import Lease, to_lease_id
+from ._lease import BaseLease, to_lease_id
 from ._records import (
     Expiry,
     Record,
@@ -14,35 +14,38 @@ from ._records import (
     record_from_response,
     write_from_response,
 )
-from ._scan import Scan
+from ._request import Request, once
+from ._scan import AsyncScan
 from ._transaction import Comparison, Operation, TransactionResult, commit
-from ._transport import Request, Transport, once
+from ._transport import Transport
 
 
 class Keys:
-    """The part of `Client` that keeps no state."""
+    """The part of a client that keeps no state."""
 
     def __init__(self, transport: Transport) -> None:
         self._transport = transport
 
-    def get(self, key: Data, *, revision: int | None = None, stale: bool = False) -> Record | None:
+    async def get(
+        self, key: Data, *, revision: int | None = None, stale: bool = False
+    ) -> Record | None:
         """Reads a key, or returns None. A `stale` read can miss recent writes."""
         query: Query = {"revision": revision, "consistency": "stale" if stale else None}
         decode = partial(record_from_response, to_bytes(key))
         try:
-            return self._transport.call(Request("GET", _path(key), query), decode)
+            return await self._transport.call(Request("GET", _path(key), query), decode)
         except QuorateError as error:
             if error.code != "not_found":
                 raise
             return None
 
-    def put(
+    async def put(
         self,
         key: Data,
         value: Data,
         *,
         ttl: float | None = None,
-        lease: Lease | int | None = None,
+        lease: BaseLease | int | None = None,
         if_revision: int | None = None,
         if_absent: bool = False,
         if_exists: bool = False,
@@ -58,9 +61,9 @@ class Keys:
         }
         headers = _condition(if_revision, if_absent, if_exists)
         request = Request("PUT", _path(key), query, to_bytes(value), headers, once(idempotency_key))
-        return self._transport.call(request, write_from_response)
+        return await self._transport.call(request, write_from_response)
 
-    def delete(
+    async def delete(
         self, key: Data, *, if_revision: int | None = None, idempotency_key: str | None = None
     ) -> bool:
         """Deletes a key, and returns whether it existed."""
@@ -71,27 +74,29 @@ class Keys:
             idempotency_key=once(idempotency_key),
         )
         try:
-            return self._transport.call(request, lambda _: True)
+            return await self._transport.call(request, lambda _: True)
         except QuorateError as error:
             if error.code != "not_found":
                 raise
             return False
 
-    def delete_prefix(self, prefix: Data, *, idempotency_key: str | None = None) -> int:
+    async def delete_prefix(self, prefix: Data, *, idempotency_key: str | None = None) -> int:
         """Deletes the keys with a prefix, not atomically, and returns the last attempt's count."""
         if not prefix:
             raise ValueError("the prefix is empty, which would delete all keys")
         query = {"prefix": prefix, "confirm": prefix}
         request = Request("DELETE", "/v1/kv", query, idempotency_key=once(idempotency_key))
-        return self._transport.call(request, lambda response: int(response.json()["deleted"]))
+        return await self._transport.call(request, lambda response: int(response.json()["deleted"]))
 
-    def increment(self, key: Data, by: int = 1, *, idempotency_key: str | None = None) -> int:
+    async def increment(self, key: Data, by: int = 1, *, idempotency_key: str | None = None) -> int:
         """Adds to a decimal integer, and returns the sum. An absent key counts as 0."""
         query: Query = {"op": "increment", "by": by}
         request = Request("POST", _path(key), query, idempotency_key=once(idempotency_key))
-        return self._transport.call(request, lambda response: int(response.content))
+        return await self._transport.call(request, lambda response: int(response.content))
 
-    def append(self, key: Data, suffix: Data, *, idempotency_key: str | None = None) -> WriteResult:
+    async def append(
+        self, key: Data, suffix: Data, *, idempotency_key: str | None = None
+    ) -> WriteResult:
         """Appends to a value, up to 1 MiB. An absent key counts as empty."""
         request = Request(
             "POST",
@@ -100,9 +105,9 @@ class Keys:
             to_bytes(suffix),
             idempotency_key=once(idempotency_key),
         )
-        return self._transport.call(request, write_from_response)
+        return await self._transport.call(request, write_from_response)
 
-    def expire(
+    async def expire(
         self,
         key: Data,
         ttl: float,
@@ -115,15 +120,15 @@ class Keys:
         An absent key raises a `QuorateError` with the code `not_found`.
         """
         query: Query = {"op": "expire", "ttl": to_duration(ttl)}
-        return self._change_ttl(key, query, if_revision, idempotency_key)
+        return await self._change_ttl(key, query, if_revision, idempotency_key)
 
-    def persist(
+    async def persist(
         self, key: Data, *, if_revision: int | None = None, idempotency_key: str | None = None
     ) -> WriteResult:
         """Removes a key's TTL, by the rules of `expire`. The key still expires with its lease."""
-        return self._change_ttl(key, {"op": "persist"}, if_revision, idempotency_key)
+        return await self._change_ttl(key, {"op": "persist"}, if_revision, idempotency_key)
 
-    def _change_ttl(
+    async def _change_ttl(
         self, key: Data, query: Query, if_revision: int | None, idempotency_key: str | None
     ) -> WriteResult:
         request = Request(
@@ -133,19 +138,19 @@ class Keys:
             headers=_condition(if_revision),
             idempotency_key=once(idempotency_key),
         )
-        return self._transport.call(request, write_from_response)
+        return await self._transport.call(request, write_from_response)
 
-    def ttl(self, key: Data) -> Expiry | None:
+    async def ttl(self, key: Data) -> Expiry | None:
         """Reads when a key expires, without its value. Returns None if the key is absent."""
         request = Request("GET", _path(key), {"keys_only": True})
         try:
-            return self._transport.call(request, expiry_from_response)
+            return await self._transport.call(request, expiry_from_response)
         except QuorateError as error:
             if error.code != "not_found":
                 raise
             return None
 
-    def scan(
+    async def scan(
         self,
         prefix: Data = "",
         *,
@@ -155,7 +160,7 @@ class Keys:
         reverse: bool = False,
         keys_only: bool = False,
         snapshot: bool = False,
-    ) -> Scan:
+    ) -> AsyncScan:
         """Lists the keys with a prefix, or those from `start` (inclusive) to `end` (exclusive).
 
         With `snapshot`, all groups of the tenant are read at the same instant.
@@ -168,9 +173,9 @@ class Keys:
             "keys_only": keys_only,
             "consistency": "snapshot" if snapshot else None,
         }
-        return Scan(self._transport, query, limit)
+        return await AsyncScan.open(self._transport, query, limit)
 
-    def transaction(
+    async def transaction(
         self,
         *,
         when: Iterable[Comparison] = (),
@@ -179,7 +184,9 @@ class Keys:
         idempotency_key: str | None = None,
     ) -> TransactionResult:
         """Atomically runs `then` if all comparisons hold, or else `otherwise`."""
-        return commit(self._transport, list(when), list(then), list(otherwise), idempotency_key)
+        return await commit(
+            self._transport, list(when), list(then), list(otherwise), idempotency_key
+        )
 
 
 def _path(key: Data) -> str:

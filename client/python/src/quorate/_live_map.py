@@ -1,7 +1,5 @@
 """A copy of a prefix in memory."""
 
-import logging
-import os
 from collections.abc import Callable, ItemsView, Iterator, KeysView, Mapping, ValuesView
 from functools import partial
 
@@ -11,53 +9,26 @@ from ._encoding import require_seconds
 from ._errors import QuorateError
 from ._feed import Feed, State
 from ._records import Record
-from ._resource import Resource
 from ._snapshot import Snapshot
 from ._transport import Transport
 
-_logger = logging.getLogger("quorate")
 
-
-class LiveMap(Resource, Mapping[str, Record]):
+class BaseLiveMap(Mapping[str, Record]):
     """The records below a prefix, by the rest of their keys, in no particular order.
 
     Each state has only whole transactions, and reads never block. Names that are not UTF-8 are
-    decoded with `surrogateescape`. Thread-safe; each map has one daemon thread.
+    decoded with `surrogateescape`.
     """
 
     def __init__(self, transport: Transport, selection: Selection) -> None:
         self._listeners: list[Callable[[Update], object]] = []
-        self._closed = False
+        self._runtime = transport.runtime
         self._new_feed = partial(Feed, transport, selection, notify=self._notify)
         self._feed = self._new_feed(State(Snapshot({}), now()))
-        self._feeds_by_pid = {os.getpid(): self._feed}
-        try:
-            self._feed.load()
-        except BaseException:
-            self.close()
-            raise
 
     def snapshot(self) -> Mapping[str, Record]:
         """Returns one immutable state. Two reads of the map itself can see different states."""
         return self._state().records
-
-    def wait_for(
-        self, predicate: Callable[[Mapping[str, Record]], object], timeout: float
-    ) -> Mapping[str, Record]:
-        """Returns a snapshot that satisfies the predicate, or raises `TimeoutError`.
-
-        It can miss a short-lived state. A listener must not call it, because that blocks updates.
-        """
-        require_seconds("timeout", timeout)
-        deadline = now() + timeout
-        while not predicate((state := self._state()).records):
-            if self._closed:
-                raise QuorateError("closed", "the live map was closed")
-            if not now() < deadline:
-                reason = f"; it is not current: {state.failure}" if state.failure else ""
-                raise TimeoutError(f"the live map did not reach the state in {timeout} s{reason}")
-            self._feed.wait_for_change(state, deadline - now())
-        return state.records
 
     @property
     def age(self) -> float:
@@ -68,22 +39,16 @@ class LiveMap(Resource, Mapping[str, Record]):
     @property
     def failure(self) -> QuorateError | None:
         """Why the map is not being updated, or None if it is."""
-        if self._closed:
+        if self._is_closed():
             return QuorateError("closed", "the live map was closed")
         return self._state().failure
 
     def add_listener(self, listener: Callable[[Update], object]) -> None:
-        """Calls the listener on the map's thread after each update. Its exceptions are logged."""
+        """Calls the listener after each update. Its exceptions are logged."""
         self._listeners.append(listener)
-        self._resume_after_fork()
 
     def remove_listener(self, listener: Callable[[Update], object]) -> None:
         self._listeners.remove(listener)
-
-    def close(self) -> None:
-        """Stops the updates. The last state stays readable."""
-        self._closed = True
-        self._feed.close()
 
     def __getitem__(self, name: str) -> Record:
         return self.snapshot()[name]
@@ -105,20 +70,28 @@ class LiveMap(Resource, Mapping[str, Record]):
         return self.snapshot().items()
 
     def _state(self) -> State:
-        self._resume_after_fork()
         return self._feed.state
 
-    def _resume_after_fork(self) -> None:
-        if os.getpid() not in self._feeds_by_pid:
-            feed = self._new_feed(self._feed.state)
-            if self._feeds_by_pid.setdefault(os.getpid(), feed) is feed:
-                self._feed = feed
-                if not self._closed:
-                    feed.start()
+    def _is_closed(self) -> bool:
+        return self._feed.closed
 
-    def _notify(self, update: Update) -> None:
+    def _stop(self) -> None:
+        self._feed.close()
+
+    async def _wait_for(
+        self, predicate: Callable[[Mapping[str, Record]], object], timeout: float
+    ) -> Mapping[str, Record]:
+        require_seconds("timeout", timeout)
+        deadline = now() + timeout
+        while not predicate((state := self._state()).records):
+            if self._is_closed():
+                raise QuorateError("closed", "the live map was closed")
+            if not now() < deadline:
+                reason = f"; it is not current: {state.failure}" if state.failure else ""
+                raise TimeoutError(f"the live map did not reach the state in {timeout} s{reason}")
+            await self._feed.wait_for_change(state, deadline - now())
+        return state.records
+
+    async def _notify(self, update: Update) -> None:
         for listener in self._listeners.copy():
-            try:
-                listener(update)
-            except BaseException:  # SystemExit or CancelledError would end the map's thread.
-                _logger.exception("listener of a live map failed")
+            await self._runtime.notify(listener, update)

@@ -6,13 +6,14 @@ import time
 import httpx
 
 from . import compare
-from ._encoding import Query, from_json, to_duration, to_path
+from ._encoding import Query, from_json, to_bytes, to_duration, to_path
 from ._errors import LeaseLostError, LockHeldError, QuorateError, UnavailableError
 from ._keys import Keys
-from ._lease import Lease
+from ._lease import BaseLease
 from ._renewal import Renewal
+from ._request import Request
 from ._transaction import Comparison
-from ._transport import Request, Transport
+from ._transport import Transport
 
 # The first is below the usual idle timeouts, and every gateway accepts the second.
 _MAX_POLL_SECONDS = 20.0
@@ -20,37 +21,34 @@ _SAFE_POLL_SECONDS = 0.8
 _PAUSE_SECONDS = 0.1
 
 
-class Lock(Lease):
-    """A lease that holds a lock. Closing it releases the lock."""
+class BaseLock(BaseLease):
+    """What `Lock` and `AsyncLock` have in common."""
 
     fencing_token: int
     """Higher than that of every earlier holder. Pass it to the resource that the lock protects."""
 
-    def __init__(
-        self, transport: Transport, renewal: Renewal, name: str, wait: float | None
-    ) -> None:
-        deadline = math.inf if wait is None else time.monotonic() + wait
+    def __init__(self, renewal: Renewal, name: str) -> None:
         super().__init__(renewal)
         self.name = name
-        try:
-            self._key, self.fencing_token = self._acquire(transport, deadline)
-            renewal.verify = self._verify
-            self.check()
-        except BaseException:
-            self.close()
-            raise
 
     def while_held(self) -> Comparison:
         """Returns a comparison that makes a transaction succeed only while this lock is held."""
         return compare.create_revision(self._key, "=", self.fencing_token)
 
-    def _verify(self, transport: Transport) -> None:
+    async def _acquire(self, transport: Transport, wait: float | None) -> None:
+        await self._renewal.start(scope=b"locks/{%b}/" % to_bytes(self.name))
+        deadline = math.inf if wait is None else time.monotonic() + wait
+        self._key, self.fencing_token = await self._poll(transport, deadline)
+        self._renewal.verify = self._verify
+        self.check()
+
+    async def _verify(self, transport: Transport) -> None:
         """Another client can release the lock or delete its key, which leaves the lease alive."""
-        record = Keys(transport).get(self._key)
+        record = await Keys(transport).get(self._key)
         if record is None or record.create_revision != self.fencing_token:
             raise LeaseLostError("lock_not_held", "the lock was released, or its key was deleted")
 
-    def _acquire(self, transport: Transport, deadline: float) -> tuple[bytes, int]:
+    async def _poll(self, transport: Transport, deadline: float) -> tuple[bytes, int]:
         """Repeats long polls. The place in the queue belongs to the lease, so it outlasts them."""
         path = "/v1/locks/" + to_path(self.name)
         max_poll = _MAX_POLL_SECONDS
@@ -64,14 +62,16 @@ class Lock(Lease):
                 "keep": left > poll,
             }
             try:
-                return transport.call(Request("POST", path, query, poll_seconds=poll), _holder)
+                return await transport.call(
+                    Request("POST", path, query, poll_seconds=poll), _holder
+                )
             except LockHeldError:
                 if left <= poll:
                     raise
             except UnavailableError:
                 if time.monotonic() >= deadline:
                     raise
-                self.wait_lost(_PAUSE_SECONDS)
+                await self._wait_lost(_PAUSE_SECONDS)
             except QuorateError as error:
                 # A gateway rejects a poll that its idle timeout would cut off.
                 if error.field != "wait" or poll <= _SAFE_POLL_SECONDS:

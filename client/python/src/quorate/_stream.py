@@ -1,17 +1,15 @@
 """The connection of a watch or a live map."""
 
 import os
-import socket
-import threading
-from collections.abc import Iterator
-from contextlib import suppress
 
 import httpx
 
 from ._encoding import Query
 from ._errors import QuorateError, UnavailableError, from_problem
-from ._events import Event, parse
-from ._transport import Request, Transport
+from ._events import Event, Parser
+from ._request import Request
+from ._runtime import RoundTrip
+from ._transport import Transport
 
 # A gateway sends a heartbeat every 15 seconds.
 _IDLE_SECONDS = 45
@@ -20,7 +18,7 @@ _IDLE_SECONDS = 45
 class Stream:
     """Reads events, and connects again at `position` in the read that follows an error.
 
-    One thread reads, and any thread can close. In a forked child, the stream counts as closed.
+    It has one reader, and others can close it. In a forked child, the stream counts as closed.
     """
 
     def __init__(self, transport: Transport, query: Query, position: str | None = None) -> None:
@@ -29,19 +27,17 @@ class Stream:
         self._query = query
         self._gateway = transport.gateways.current
         self._pid = os.getpid()
-        self._closed = threading.Event()
-        self._reading = threading.Lock()
-        self._response: httpx.Response | None = None
-        self._events: Iterator[Event] = iter(())
+        self._closed = transport.runtime.flag()
+        self._trip: RoundTrip | None = None
+        self._parser = Parser()
 
     @property
     def closed(self) -> bool:
         return self._closed.is_set() or self._pid != os.getpid()
 
-    def read(self) -> Event:
+    async def read(self) -> Event:
         try:
-            with self._reading:
-                return self._next()
+            return await self._next()
         except BaseException:
             self.disconnect()
             raise
@@ -49,9 +45,9 @@ class Stream:
             if self.closed:
                 self.disconnect()
 
-    def pause(self, seconds: float) -> None:
+    async def pause(self, seconds: float) -> None:
         """Sleeps, unless the stream is closed."""
-        self._closed.wait(seconds)
+        await self._closed.wait(seconds)
 
     def fail_over(self) -> bool:
         """Leaves the gateway, unless it is the only one, and returns whether it did."""
@@ -62,45 +58,39 @@ class Stream:
         return True
 
     def disconnect(self) -> None:
-        response, self._response = self._response, None
-        if response is not None:
-            response.close()
+        trip, self._trip = self._trip, None
+        if trip is not None:
+            trip.close()
 
     def close(self) -> None:
-        if self.closed:
-            return
-        self._closed.set()
-        if self._reading.acquire(blocking=False):
-            self._reading.release()
+        if not self.closed:
+            self._closed.set()
             self.disconnect()
-        elif (response := self._response) is not None:
-            # Only a shutdown wakes the reader. The method of a TLS socket is not thread-safe.
-            connection = response.extensions["network_stream"].get_extra_info("socket")
-            with suppress(OSError):  # The connection has already ended.
-                socket.socket.shutdown(connection, socket.SHUT_RDWR)
 
-    def _next(self) -> Event:
-        if self._response is None and not self.closed:
-            self._connect()
-        if self.closed:
-            raise QuorateError("closed", "the watch was closed")
-        try:
-            event = next(self._events)
-        except (httpx.RequestError, StopIteration) as cause:
-            raise UnavailableError("unavailable", "the watch lost its connection") from cause
+    async def _next(self) -> Event:
+        if self._trip is None and not self.closed:
+            await self._connect()
+        while True:
+            if (trip := self._trip) is None or self.closed:
+                raise QuorateError("closed", "the watch was closed")
+            if event := self._parser.next():
+                break
+            try:
+                if not (chunk := await trip.read()):
+                    raise httpx.ReadError("the response has ended")
+            except httpx.RequestError as cause:
+                raise UnavailableError("unavailable", "the watch lost its connection") from cause
+            self._parser.feed(chunk)
         self.position = event.position or self.position
         if event.name in ("resync", "ended"):
             # Unless its code says otherwise, the end of a stream is transient.
             raise from_problem(event.data, httpx.codes.SERVICE_UNAVAILABLE)
         return event
 
-    def _connect(self) -> None:
+    async def _connect(self) -> None:
         query = {**self._query, "after": self.position}
         # The connection must not return to the pool, where `close` would hit another request.
-        request = Request("GET", "/v1/watch", query, headers={"Connection": "close"}, streams=True)
-        response = self._transport.call(request, lambda response: response)
-        # The call's timeout applied to the headers. httpx reads this entry again for the body.
-        response.request.extensions["timeout"]["read"] = _IDLE_SECONDS
-        self._events = parse(response.iter_bytes())
+        request = Request("GET", "/v1/watch", query, headers={"Connection": "close"})
+        self._trip = await self._transport.stream(request, _IDLE_SECONDS)
+        self._parser = Parser()
         self._gateway = self._transport.gateways.current
-        self._response = response

@@ -8,7 +8,8 @@ import httpx
 
 from ._encoding import Json
 from ._records import Record, WriteResult
-from ._transport import Request, Transport, once
+from ._request import Request, once
+from ._transport import Transport
 
 
 @dataclass(frozen=True)
@@ -50,7 +51,7 @@ class TransactionResult:
         return self.succeeded
 
 
-def commit(
+async def commit(
     transport: Transport,
     when: Sequence[Comparison],
     then: Sequence[Operation],
@@ -74,7 +75,7 @@ def commit(
     # A transaction with an idempotency key can return only 64 KiB, and reads need no key.
     writes = any(step.name not in ("get", "range") for step in (*then, *otherwise))
     key = once(idempotency_key) if writes else None
-    return transport.call(Request("POST", "/v1/txn", body=body, idempotency_key=key), decode)
+    return await transport.call(Request("POST", "/v1/txn", body=body, idempotency_key=key), decode)
 
 
 def _require_all(name: str, items: Sequence[object], kind: type, module: str) -> None:

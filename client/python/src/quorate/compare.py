@@ -3,7 +3,7 @@
 from typing import Literal, TypeAlias
 
 from ._encoding import Data, to_json
-from ._lease import Lease, to_lease_id
+from ._lease import BaseLease, to_lease_id
 from ._transaction import Comparison
 
 Relation: TypeAlias = Literal["=", "!=", "<", "<=", ">", ">="]
@@ -47,7 +47,7 @@ def count(prefix: Data, relation: Relation, operand: int) -> Comparison:
     return Comparison({"prefix": to_json(prefix), "op": relation, "count": operand})
 
 
-def lease(key: Data, lease: Lease | int) -> Comparison:
+def lease(key: Data, lease: BaseLease | int) -> Comparison:
     """Holds if the key is attached to the lease."""
     return Comparison({"key": to_json(key), "lease": str(to_lease_id(lease))})
 

@@ -3,7 +3,7 @@
 from operator import itemgetter
 
 from ._encoding import Data, Json, to_duration, to_json
-from ._lease import Lease, to_lease_id
+from ._lease import BaseLease, to_lease_id
 from ._records import record_from_json, write_from_json
 from ._transaction import Operation, Rows
 
@@ -21,7 +21,7 @@ def scan(prefix: Data, *, limit: int) -> Operation:
 
 
 def put(
-    key: Data, value: Data, *, ttl: float | None = None, lease: Lease | int | None = None
+    key: Data, value: Data, *, ttl: float | None = None, lease: BaseLease | int | None = None
 ) -> Operation:
     """Its result is a `WriteResult`."""
     members: Json = {"key": to_json(key), "value": to_json(value)}

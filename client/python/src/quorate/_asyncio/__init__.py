@@ -1,0 +1,1 @@
+"""The asyncio client, which runs the protocol in tasks."""

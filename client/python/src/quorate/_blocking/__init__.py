@@ -1,0 +1,1 @@
+"""The blocking client, which runs the protocol on threads."""

@@ -1,0 +1,123 @@
+"""A client's settings, and the resources that it has opened."""
+
+import math
+import os
+from collections.abc import Awaitable, Callable, Sequence
+from typing import Generic, TypeVar
+from weakref import WeakMethod
+
+from ._credentials import select_credentials
+from ._encoding import Data, Query, require_seconds
+from ._errors import QuorateError
+from ._gateways import Gateways
+from ._live_map import BaseLiveMap
+from ._lock import BaseLock
+from ._renewal import Renewal
+from ._runtime import Runtime
+from ._stream import Stream
+from ._transport import Transport
+
+R = TypeVar("R", bound=Runtime)
+L = TypeVar("L", bound=BaseLock)
+M = TypeVar("M", bound=BaseLiveMap)
+
+
+class Session(Generic[R]):
+    """Opens resources for both clients. A failed or cancelled call leaves nothing open."""
+
+    def __init__(
+        self,
+        new_runtime: Callable[[Gateways], R],
+        url: str | Sequence[str] | None,
+        token: str | Callable[[], str] | None,
+        issuer_token_file: str | os.PathLike[str] | None,
+        tenant: str | None,
+        ca: str | os.PathLike[str] | None,
+        timeout: float,
+    ) -> None:
+        urls = os.environ.get("QUORATE_URL", "") if url is None else url
+        if not urls:
+            raise ValueError("no gateway: pass url, or set QUORATE_URL")
+        credentials = select_credentials(token, issuer_token_file, tenant)
+        require_seconds("timeout", timeout)
+        if not 0 < timeout < math.inf:
+            raise ValueError(f"timeout must be a positive number of seconds, not {timeout}")
+        gateways = Gateways(
+            urls.split(",") if isinstance(urls, str) else urls,
+            ca or os.environ.get("QUORATE_CA") or None,
+        )
+        self.runtime = new_runtime(gateways)
+        self.transport = Transport(gateways, self.runtime, credentials, timeout)
+        self._is_closing = False
+        # A running live map or renewal stays here, because its thread or task refers to it.
+        self._closers: dict[object, WeakMethod[Callable[[], None]]] = {}
+
+    async def watch(
+        self,
+        prefix: Data,
+        key: Data | None,
+        start: Data | None,
+        end: Data | None,
+        after: str | None,
+        previous: bool,
+        atomic: bool,
+    ) -> Stream:
+        query: Query = {
+            "prefix": prefix or None,
+            "key": key,
+            "start": start,
+            "end": end,
+            "previous": previous,
+            "atomic": atomic,
+        }
+        stream = Stream(self.transport, query, after)
+        self._own(stream.close)
+        # The first event is a heartbeat, which fixes the position before the caller continues.
+        await stream.read()
+        return stream
+
+    async def load(self, live_map: M) -> M:
+        try:
+            self._own(live_map._stop)
+            await live_map._feed.load()
+        except BaseException:
+            live_map._stop()
+            raise
+        return live_map
+
+    async def lease(self, ttl: float) -> Renewal:
+        renewal = Renewal(self.transport, ttl)
+        self._own(renewal.close)
+        await _revoke_on_failure(renewal, renewal.start())
+        return renewal
+
+    async def lock(self, kind: type[L], name: str, ttl: float, wait: float | None) -> L:
+        if wait is not None:
+            require_seconds("wait", wait)
+        renewal = Renewal(self.transport, ttl)
+        self._own(renewal.close)
+        lock = kind(renewal, name)
+        await _revoke_on_failure(renewal, lock._acquire(self.transport, wait))
+        return lock
+
+    def close_resources(self) -> None:
+        self._is_closing = True
+        for reference in self._closers.copy().values():
+            if close := reference():
+                close()
+
+    def _own(self, close: Callable[[], None]) -> None:
+        key, closers = object(), self._closers
+        closers[key] = WeakMethod(close, lambda _: closers.pop(key))
+        if self._is_closing:
+            raise QuorateError("closed", "the client was closed")
+
+
+async def _revoke_on_failure(renewal: Renewal, opening: Awaitable[None]) -> None:
+    try:
+        await opening
+    except BaseException as error:
+        renewal.revoke()
+        if isinstance(error, Exception):  # A cancellation must not wait for the cluster.
+            await renewal.revoked()
+        raise
