@@ -68,5 +68,18 @@ def patch_after_the_first_call():
     client.increment("n")
 
 
+def patch_during_a_call():
+    import socket
+
+    import quorate
+
+    def patch_and_connect(*arguments, **options):
+        monkey.patch_all()
+        return socket.create_connection(*arguments, **options)
+
+    socket.create_connection = patch_and_connect
+    quorate.Client(timeout=PATIENCE).increment("n")
+
+
 if __name__ == "__main__":
     globals()[sys.argv[1]]()

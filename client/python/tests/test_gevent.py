@@ -3,6 +3,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from fakes import PATIENCE, reply
 
 
@@ -24,6 +25,7 @@ def test_a_child_stops_renewing_the_lease_of_its_parent(scripted):
     run("renewal_is_due_in_the_child", QUORATE_URL=gateway.url, QUORATE_TOKEN="token")
 
 
-def test_https_works_after_a_late_patch(scripted, tls, tmp_path):
+@pytest.mark.parametrize("program", ["patch_after_the_first_call", "patch_during_a_call"])
+def test_https_works_after_a_late_patch(scripted, tls, tmp_path, program):
     url, ca = scripted(reply(1), tls=tls).url, str(tmp_path / "ca")
-    run("patch_after_the_first_call", QUORATE_URL=url, QUORATE_TOKEN="token", QUORATE_CA=ca)
+    run(program, QUORATE_URL=url, QUORATE_TOKEN="token", QUORATE_CA=ca)

@@ -1,3 +1,4 @@
+import base64
 import json
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
@@ -75,6 +76,29 @@ def test_a_valid_token_outlasts_a_failed_exchange(pod, caplog):
     pod.now = 900
     with pytest.raises(quorate.AuthenticationError, match="can't exchange"):
         pod.client.increment("n")
+
+
+def test_a_call_outlasts_a_late_rotation(pod):
+    issue = pod.issue
+
+    def reject_and_rotate(request):
+        pod.file.write_text("second")
+        pod.issue = issue
+        problem(401, "unauthenticated")(request)
+
+    pod.client.increment("n")
+    pod.file.write_bytes(b"header.%b.signature" % base64.urlsafe_b64encode(b'{"exp": 100}'))
+    pod.issue, pod.now = reject_and_rotate, 900
+    pod.client.increment("n")
+    assert pod.bearers == ["access-first", "access-second"]
+
+
+def test_a_slow_exchange_does_not_extend_the_time_for_resending_a_write(pod, monkeypatch):
+    monkeypatch.setattr("quorate._transport.now", lambda: 600 * (len(pod.exchanges) > 1))
+    pod.replies += [drop, problem(401, "token_expired")]
+    with pytest.raises(quorate.OutcomeUnknownError):
+        pod.client.increment("n")
+    assert len(pod.bearers) == 2
 
 
 def test_a_rejected_token_is_exchanged_once(pod):

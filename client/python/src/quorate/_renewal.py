@@ -42,8 +42,11 @@ class Renewal:
 
     async def start(self, scope: bytes | None = None) -> None:
         """Grants the lease. If this fails or is cancelled, the caller must call `revoke`."""
+        body: Json = {"ttl": to_duration(self._ttl)}
+        if scope:
+            body["scope"] = to_json(scope)
         # Only the response has the id, without which the lease can't be revoked.
-        await self._transport.runtime.protect(self._grant(scope))
+        await self._transport.runtime.protect(self._grant(body))
         for _ in range(_MAX_FIRST_RENEWALS):
             if self._remaining() < self._ttl / 2 and not self.ended:  # Retries used up the time.
                 await self._renew(self._transport.timeout)
@@ -82,10 +85,7 @@ class Renewal:
         if self._revocation and self._pid == os.getpid():
             await self._revocation
 
-    async def _grant(self, scope: bytes | None) -> None:
-        body: Json = {"ttl": to_duration(self._ttl)}
-        if scope:
-            body["scope"] = to_json(scope)
+    async def _grant(self, body: Json) -> None:
         grant = Request("POST", "/v1/leases", body=body, idempotency_key=once())
         self.id = await self._transport.call(grant, lambda response: int(response.json()["id"]))
         self._path = f"/v1/leases/{self.id}"

@@ -1,5 +1,7 @@
 """Exchanges an issuer's token, such as that of a pod's service account, for access tokens."""
 
+import base64
+import json
 import logging
 import math
 import os
@@ -18,6 +20,7 @@ _logger = logging.getLogger("quorate")
 _GRANT_TYPE = "urn:ietf:params:oauth:grant-type:token-exchange"
 _MAX_TOKEN_BYTES = 64 << 10
 _RETRY_SECONDS = 5
+_CLOCK_SKEW_SECONDS = 120
 
 
 @dataclass
@@ -75,7 +78,8 @@ class TokenExchange:
                 _logger.warning("access token not refreshed, keeping it error=%s", error)
 
     async def _exchange(self, transport: Transport) -> str:
-        body = {"grant_type": _GRANT_TYPE, "tenant": self._tenant, "subject_token": self._read()}
+        subject = self._read()
+        body = {"grant_type": _GRANT_TYPE, "tenant": self._tenant, "subject_token": subject}
         request = Request("POST", "/v1/auth/token", body=body)
         sent = now()
         try:
@@ -87,6 +91,8 @@ class TokenExchange:
             detail = f"can't exchange the token in {self._path} for tenant {self._tenant}: {error}"
             if isinstance(error, UnavailableError) or (error.status or 0) >= 500:
                 raise UnavailableError("unavailable", detail) from error
+            if _has_expired(subject):
+                raise self._unusable_file(f"{detail}; the token may have expired") from error
             raise AuthenticationError("unauthenticated", detail) from error
         self._current = _AccessToken(text, sent + seconds * 2 / 3, sent + seconds)
         return text
@@ -102,7 +108,21 @@ class TokenExchange:
             return to_header("token", content.decode(errors="replace").strip())
         except (OSError, ValueError) as cause:
             detail = f"can't read the issuer's token from {self._path}: {cause}"
-            raise AuthenticationError("unauthenticated", detail) from cause
+            raise self._unusable_file(detail) from cause
+
+    def _unusable_file(self, detail: str) -> QuorateError:
+        """If the file has worked, its rotation may be late, which a watch must outlast."""
+        if self._current.text:
+            return UnavailableError("unavailable", detail)
+        return AuthenticationError("unauthenticated", detail)
+
+
+def _has_expired(jwt: str) -> bool:
+    try:
+        claims = json.loads(base64.urlsafe_b64decode(jwt.split(".")[1] + "=="))
+        return bool(claims["exp"] < time.time() + _CLOCK_SKEW_SECONDS)
+    except (ValueError, LookupError, TypeError):
+        return False  # It is no JWT, so the gateway had another reason to reject it.
 
 
 def _issued(response: httpx.Response) -> tuple[str, int]:

@@ -80,6 +80,8 @@ class Transport:
                 if self.credentials:
                     token = await self.credentials.token(self, deadline)
                     url = self.gateways.current  # A token exchange can fail over.
+                    if unknown and now() > last_resend:
+                        raise UnavailableError("unavailable", "the token came too late for a retry")
                 if os.getpid() != pid:  # A fork copies gevent's threads.
                     raise QuorateError("closed", "the call belongs to the parent process")
                 response, trip = await self._attempt(request, url, token, deadline, streams)
@@ -129,9 +131,10 @@ class Transport:
             if _rejects_certificate(cause):
                 detail = f"the certificate of {url} was rejected: {cause}"
                 raise UnavailableError("unavailable", detail) from cause
+            why = str(cause) or type(cause).__name__  # A timeout of asyncio has no text.
             if isinstance(cause, _NOT_SENT):
-                raise UnavailableError("unavailable", f"can't connect to {url}: {cause}") from cause
-            raise UnavailableError("no_response", f"no response from {url}: {cause}") from cause
+                raise UnavailableError("unavailable", f"can't connect to {url}: {why}") from cause
+            raise UnavailableError("no_response", f"no response from {url}: {why}") from cause
 
 
 def _rejects_certificate(error: BaseException | None) -> bool:

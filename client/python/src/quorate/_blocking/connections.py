@@ -57,6 +57,11 @@ class BlockingRoundTrip:
             if self._pool.is_closed:
                 raise httpx.ConnectError("the client was closed") from cause
             raise
+        except TypeError as cause:
+            if is_from_gevent(socket.socket):
+                # gevent has replaced the classes of TLS during this attempt. A retry uses them.
+                raise httpx.NetworkError(f"gevent has patched the process: {cause}") from cause
+            raise
         self._chunks = self._response.iter_bytes()
         return self._response
 
