@@ -59,9 +59,11 @@ final class LibraryDriver implements AutoCloseable {
         JavaScenarioDriver.class.getName());
   }
 
-  static LibraryDriver python(Path logs) throws IOException, InterruptedException {
+  /** Starts Python's client {@code blocking} or {@code asyncio}. */
+  static LibraryDriver python(Path logs, String client) throws IOException, InterruptedException {
     Path script = Distribution.find().root().resolve("client/python/tests/scenario_driver.py");
-    return new LibraryDriver("python", logs, Python.interpreter(), script.toString());
+    return new LibraryDriver(
+        "python-" + client, logs, Python.interpreter(), script.toString(), client);
   }
 
   /** Returns when the command is in the process's input. */

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * The Java client and the Python library meet the same faults at the same time. Each scenario ends
+ * The Java client and both Python clients meet the same faults at the same time. Each scenario ends
  * with the check that every transfer was applied once, and that no live map had a wrong total.
  */
 @LongTest
@@ -45,13 +45,16 @@ final class LibraryScenariosIT {
   @AutoClose private static QuorateClient owner;
   @AutoClose private static LibraryDriver javaDriver;
   @AutoClose private static LibraryDriver pythonDriver;
+  @AutoClose private static LibraryDriver asyncioDriver;
 
   @AutoClose private final Relay relay;
   private final ApiKeyInfo key =
       owner.identities().createApiKey("key-" + System.nanoTime(), "admin", List.of(), null);
   private final List<LibraryLedger> ledgers =
       List.of(
-          new LibraryLedger(javaDriver, owner.kv()), new LibraryLedger(pythonDriver, owner.kv()));
+          new LibraryLedger(javaDriver, owner.kv()),
+          new LibraryLedger(pythonDriver, owner.kv()),
+          new LibraryLedger(asyncioDriver, owner.kv()));
 
   private interface Step {
     void run(LibraryLedger ledger) throws Exception;
@@ -69,7 +72,8 @@ final class LibraryScenariosIT {
     moves = new Moves(cluster.client("system"));
     owner = cluster.client(TENANT);
     javaDriver = LibraryDriver.java(cluster.data());
-    pythonDriver = LibraryDriver.python(cluster.data());
+    pythonDriver = LibraryDriver.python(cluster.data(), "blocking");
+    asyncioDriver = LibraryDriver.python(cluster.data(), "asyncio");
   }
 
   @AfterEach
@@ -97,7 +101,7 @@ final class LibraryScenariosIT {
     DevCluster.AnotherGateway gateway = cluster.startGateway(Map.of());
     open(gateway.url().getAuthority());
     each(ledger -> assertThat(ledger.driver.call("lock 60")).containsOnlyDigits());
-    // The pause shows that both libraries have a write in flight at this gateway when it dies.
+    // The pause shows that all libraries have a write in flight at this gateway when it dies.
     gateway.process().suspend();
     var pending = sendToEach("transfer");
     each(
@@ -212,7 +216,7 @@ final class LibraryScenariosIT {
     assertThat(owner.kv().get("guarded/" + ledger.prefix).orElseThrow().valueText()).isEqualTo("1");
   }
 
-  /** Connects both libraries to an address, with the cluster's gateway as their second choice. */
+  /** Connects all libraries to an address, with the cluster's gateway as their second choice. */
   private void open(String address) throws Exception {
     String command = "open http://%s,%s %s ".formatted(address, cluster.url(), key.apiKey());
     each(ledger -> ledger.expect(command + ledger.prefix, "ok"));
