@@ -100,6 +100,8 @@
     <spring-boot.version>3.4.5</spring-boot.version>
     <spring-boot-health.version>4.0.0</spring-boot-health.version>
     <spring-cloud-context.version>4.2.1</spring-cloud-context.version>
+    <spring-cloud-context-boot4.version>5.0.0</spring-cloud-context-boot4.version>
+    <jasypt-spring-boot.version>3.0.5</jasypt-spring-boot.version>
 
     <!-- Tests. -->
     <s3proxy.version>4.1.0</s3proxy.version>

@@ -15,11 +15,6 @@
   <name>Quorate for Spring Boot</name>
   <description>Configuration, a client bean and a health indicator for Spring Boot 3 and 4</description>
 
-  <properties>
-    <spring-cloud-context-boot4.version>5.0.0</spring-cloud-context-boot4.version>
-    <jasypt-spring-boot.version>3.0.5</jasypt-spring-boot.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

@@ -1,4 +1,7 @@
-"""A program that prints what it has inherited, and each signal that it gets. A line of input is its exit code."""
+"""A program that prints what it has inherited, and each signal that it gets. 
+
+A line of input is its exit code.
+"""
 
 import json
 import os
@@ -16,7 +19,9 @@ def say(text: str) -> None:
 status = dict(line.split(":\t", 1) for line in Path("/proc/self/status").read_text().splitlines())
 inherited = {
     "environment": sorted(
-        repr(entry) for entry in Path("/proc/self/environ").read_bytes().split(b"\0") if not entry.startswith(b"QUORATE_")
+        repr(entry)
+        for entry in Path("/proc/self/environ").read_bytes().split(b"\0")
+        if not entry.startswith(b"QUORATE_")
     ),
     "descriptors": [number for number in range(1024) if Path(f"/proc/self/fd/{number}").exists()],
     "blocked": status["SigBlk"],

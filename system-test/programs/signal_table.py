@@ -1,6 +1,7 @@
 """Usage: signal_table.py [WORD...]
 
-Prints as JSON how a program behaves when the words precede its command line. SignalTableIT compares the results.
+Prints as JSON how a program behaves when the words precede its command line.
+SignalTableIT compares the results.
 """
 
 import fcntl
@@ -15,7 +16,17 @@ from pathlib import Path
 from typing import Any
 
 PROBE = [sys.executable, str(Path(__file__).with_name("probe.py"))]
-RELOADS = ["SIGUSR1", "SIGUSR2", "SIGQUIT", "SIGWINCH", "SIGALRM", "SIGTTIN", "SIGTTOU", "SIGTSTP", "SIGRTMIN"]
+RELOADS = [
+    "SIGUSR1",
+    "SIGUSR2",
+    "SIGQUIT",
+    "SIGWINCH",
+    "SIGALRM",
+    "SIGTTIN",
+    "SIGTTOU",
+    "SIGTSTP",
+    "SIGRTMIN",
+]
 STOPS = ["SIGHUP", "SIGINT", "SIGTERM"]
 WORDS = sys.argv[1:]
 
@@ -40,7 +51,11 @@ class Run:
         self.keyboard, source = os.openpty() if has_terminal else os.pipe()[::-1]
         output, sink = os.pipe()
         self.process = subprocess.Popen(
-            WORDS + PROBE + handled, stdin=source, stdout=sink, pass_fds=[3, 10, 200], preexec_fn=lambda: prepare(has_terminal)
+            WORDS + PROBE + handled,
+            stdin=source,
+            stdout=sink,
+            pass_fds=[3, 10, 200],
+            preexec_fn=lambda: prepare(has_terminal),
         )
         os.close(sink)
         self.output = os.fdopen(output)
@@ -59,7 +74,9 @@ class Run:
         """Any further signals, and the end. The output ends only when the program is gone."""
         further = self.output.read().split()
         code = self.process.wait()
-        return " ".join([*further, f"exit {code}" if code >= 0 else f"killed by {signal.Signals(-code).name}"])
+        return " ".join(
+            [*further, f"exit {code}" if code >= 0 else f"killed by {signal.Signals(-code).name}"]
+        )
 
 
 def measure() -> dict[str, Any]:
@@ -81,9 +98,13 @@ def measure() -> dict[str, Any]:
         table[name] = f"{run.send(name)}, {run.exit(0)}"
     run = Run([*STOPS, "SIGWINCH"], has_terminal=True)
     os.write(run.keyboard, b"\x03")
-    # A second SIGINT would arrive before this SIGWINCH. A command that stops its program sends SIGTERM instead.
+    # A second SIGINT would arrive before this SIGWINCH.
+    # A command that stops its program sends SIGTERM instead.
     is_direct = not WORDS or "--transparent" in WORDS
-    seen = [run.output.readline().strip(), run.send("SIGWINCH") if is_direct else run.output.readline().strip()]
+    seen = [
+        run.output.readline().strip(),
+        run.send("SIGWINCH") if is_direct else run.output.readline().strip(),
+    ]
     table["Ctrl-C"] = f"{' '.join(sorted(seen))}, {run.exit(0)}"
     table["missing"] = subprocess.call(["sh", "-c", '"$@"', "sh", *WORDS, "no-such-program"])
     table["not executable"] = subprocess.call(["sh", "-c", '"$@"', "sh", *WORDS, "/etc/passwd"])

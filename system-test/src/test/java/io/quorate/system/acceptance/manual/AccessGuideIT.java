@@ -66,7 +66,7 @@ final class AccessGuideIT {
     assertThat(runbook.run("If no administrator can sign in"))
         .contains("user.reset_admin", "node/n1");
 
-    runbook.replace("\"tenant\":\"default\"", () -> "\"tenant\":\"system\"");
+    runbook.replace("QUORATE_TENANT=default", () -> "QUORATE_TENANT=system");
     runbook.instead("whoami", whoami -> runbook.command(whoami.replace("quorate whoami", RESET)));
     runbook.instead("--add-grant", afterTheResetHasEndedTheSession -> {});
     runbook.run("Sign in with OpenID Connect");
