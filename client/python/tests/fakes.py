@@ -47,7 +47,9 @@ class OnLoop:
 
     def __getattr__(self, name):
         call = getattr(self.client, name)
-        return lambda *args: asyncio.run_coroutine_threadsafe(call(*args), self.loop).result()
+        return lambda *args, **options: asyncio.run_coroutine_threadsafe(
+            call(*args, **options), self.loop
+        ).result()
 
     def __enter__(self):
         self.thread.start()

@@ -15,6 +15,7 @@ from fakes import (
     reply,
     silence,
     stream,
+    until,
 )
 
 import quorate
@@ -25,9 +26,11 @@ def test_both_clients_have_the_same_calls():
         names = ["__init__", *(name for name in dir(kind) if not name.startswith("_"))]
         return {name: dict(inspect.signature(getattr(kind, name)).parameters) for name in names}
 
-    blocking = calls(quorate.Client)
+    blocking, suspending = calls(quorate.Client), calls(quorate.AsyncClient)
     del blocking["live_map"]["follow_forks"]
-    assert blocking == calls(quorate.AsyncClient)
+    for put in (blocking["put"], suspending["put"]):
+        put["lease"] = put["lease"].replace(annotation=None)
+    assert blocking == suspending
 
 
 def test_a_mock_of_the_blocking_client_returns_no_coroutine():
@@ -96,6 +99,16 @@ async def test_an_error_between_two_reads_of_a_watch_is_raised(scripted):
         await other_tasks_end()
         with pytest.raises(quorate.CompactedError):
             await anext(watch)
+
+
+@in_loop
+async def test_closing_the_client_ends_the_loading_of_a_map(scripted):
+    gateway = scripted(page("1"), silence)
+    async with gateway.async_client() as client:
+        loading = asyncio.create_task(client.live_map(""))
+        await until(lambda: len(gateway.requests) == 2)
+    with pytest.raises(quorate.QuorateError, match="closed"):
+        await asyncio.wait_for(loading, PATIENCE / 2)
 
 
 def test_a_client_outlives_its_loop_and_a_map_reports_its_end(scripted):

@@ -78,6 +78,34 @@ def test_a_valid_token_outlasts_a_failed_exchange(pod, caplog):
         pod.client.increment("n")
 
 
+def test_a_call_works_at_exit_when_no_thread_can_start(pod, monkeypatch):
+    def refuse(*_):
+        raise RuntimeError("can't create new thread at interpreter shutdown")
+
+    pod.client.increment("n")
+    pod.now = 700
+    monkeypatch.setattr("quorate._blocking.runtime.start_thread", refuse)
+    assert pod.client.increment("n") == 1
+
+
+def test_the_poll_after_an_expired_token_waits_only_for_the_time_that_is_left(pod, monkeypatch):
+    def expire(request):
+        pod.now = 15
+        problem(401, "token_expired")(request)
+
+    def time_out(request):
+        paths.append(request.path)
+        problem(409, "lock_held")(request)
+
+    paths = []
+    monkeypatch.setattr("quorate._lock.time", SimpleNamespace(monotonic=lambda: pod.now))
+    pod.replies += [reply({"id": "7"}), expire, time_out]
+    with pytest.raises(quorate.LockHeldError):
+        pod.client.lock("job", ttl=600, wait=20)
+    assert "wait=5000ms" in paths[0]
+    assert len(pod.exchanges) == 2
+
+
 def test_a_call_outlasts_a_late_rotation(pod):
     issue = pod.issue
 

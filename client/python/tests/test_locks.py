@@ -89,6 +89,15 @@ def test_a_waiter_shortens_its_polls_and_keeps_its_place(scripted):
         assert gateway.requests[-1].path == "/v1/locks/job?lease=7&wait=10000ms&keep=true"
 
 
+def test_a_wait_outlasts_the_token_of_its_poll(scripted):
+    gateway = scripted(
+        GRANTED, problem(401, "token_expired"), reply({"key": "k", "fencing_token": 5})
+    )
+    client = quorate.Client(gateway.url, lambda: f"t{len(gateway.requests)}", timeout=PATIENCE)
+    with client, client.lock("job", ttl=600):
+        assert gateway.requests[-1].headers["Authorization"] == "Bearer t2"
+
+
 def test_a_lock_is_lost_with_its_key(client, monkeypatch):
     clock = SkippingClock(monkeypatch)
     lock = client.lock("job", ttl=600)

@@ -63,6 +63,8 @@ class Feed:
         await self._settled.wait(self._transport.timeout)
         failure = self.state.failure
         if not self._has_published:
+            if self.closed:
+                raise QuorateError("closed", "the client was closed")
             raise failure or UnavailableError("deadline_exceeded", "the watch did not catch up")
 
     def start(self) -> None:
@@ -72,6 +74,7 @@ class Feed:
         # A forked child must not take the lock, which the fork may have copied while it was held.
         if not self._stream.closed:
             self._stream.close()
+            self._settled.set()
             self._wake_waiters()
 
     async def wait_for_change(self, seen: State, seconds: float) -> None:

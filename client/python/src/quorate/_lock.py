@@ -73,10 +73,14 @@ class BaseLock(BaseLease):
                     raise
                 await self._wait_lost(_PAUSE_SECONDS)
             except QuorateError as error:
-                # A gateway rejects a poll that its idle timeout would cut off.
-                if error.field != "wait" or poll <= _SAFE_POLL_SECONDS:
+                if error.code == "token_expired" and poll > 0:
+                    # The poll has outlived its token, and the next one may get a new token.
+                    await self._wait_lost(_PAUSE_SECONDS)
+                elif error.field == "wait" and poll > _SAFE_POLL_SECONDS:
+                    # A gateway rejects a poll that its idle timeout would cut off.
+                    max_poll = poll / 2
+                else:
                     raise
-                max_poll = poll / 2
 
 
 def _holder(response: httpx.Response) -> tuple[bytes, int]:

@@ -53,21 +53,30 @@ class TokenExchange:
                 await other.wait(left)
                 continue
             try:
-                return await self._exchange(
-                    replace(transport, timeout=min(left, transport.timeout))
-                )
+                if self._current is current:  # Another thread may have just finished an exchange.
+                    return await self._exchange(
+                        replace(transport, timeout=min(left, transport.timeout))
+                    )
             finally:
                 del self._in_flight_by_pid[pid]
                 done.set()
         if now() >= current.refresh_at:
-            current.refresh_at = now() + transport.timeout
-            transport.runtime.spawn(self._refresh(transport, current), "quorate-token")
+            self._start_refresh(transport, current)
         return current.text
 
     def invalidate(self, token: str) -> bool:
         if (current := self._current).text == token:
             current.expires_at = -math.inf
         return True
+
+    def _start_refresh(self, transport: Transport, current: _AccessToken) -> None:
+        current.refresh_at = now() + transport.timeout
+        refresh = self._refresh(transport, current)
+        try:
+            transport.runtime.spawn(refresh, "quorate-token")
+        except RuntimeError as error:  # Python 3.12 starts no thread in an `atexit` function.
+            refresh.close()
+            _logger.debug("refresh of the access token not started error=%s", error)
 
     async def _refresh(self, transport: Transport, current: _AccessToken) -> None:
         try:

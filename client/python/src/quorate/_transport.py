@@ -97,7 +97,10 @@ class Transport:
                     untrusted.add(url)
                 may_pass = isinstance(error, UnavailableError) and len(untrusted) < gateways
                 if error.status == 401 and token and self.credentials and not has_new_token:
-                    may_pass = has_new_token = self.credentials.invalidate(token)
+                    has_new_token = self.credentials.invalidate(token)
+                    # Only the caller can shorten a poll by the time that it has already waited.
+                    has_waited = request.poll_seconds > 0 and error.code == "token_expired"
+                    may_pass = has_new_token and not has_waited
                     delay = 0
                 if may_pass and time.monotonic() + delay < last_start:
                     await self.runtime.sleep(delay)

@@ -4,11 +4,13 @@ import inspect
 from collections.abc import Callable, Coroutine, Iterator
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
+from .._encoding import Data
 from .._keys import Keys
-from .._records import Record
+from .._records import Record, WriteResult
 from .._runtime import T
 from .._scan import AsyncScan
 from .._transport import Transport
+from .lease import Lease
 from .runtime import run
 
 P = ParamSpec("P")
@@ -42,8 +44,10 @@ def _converted(
     # With functools.wraps, unittest.mock would take the result for a coroutine function.
     call.__name__, call.__doc__ = method.__name__, method.__doc__
     call.__qualname__ = f"BlockingKeys.{method.__name__}"
+    call.__annotations__ = dict(method.__annotations__)
     signature = inspect.signature(method)
     if isinstance(convert, type):
+        call.__annotations__["return"] = convert
         signature = signature.replace(return_annotation=convert)
     vars(call)["__signature__"] = signature
     return call
@@ -59,8 +63,34 @@ class BlockingKeys:
     def __init__(self, transport: Transport) -> None:
         self._keys = Keys(transport)
 
+    # Its lease has a narrower type than that of `Keys.put`, so that a subclass can name it.
+    def put(
+        self,
+        key: Data,
+        value: Data,
+        *,
+        ttl: float | None = None,
+        lease: Lease | int | None = None,
+        if_revision: int | None = None,
+        if_absent: bool = False,
+        if_exists: bool = False,
+        idempotency_key: str | None = None,
+    ) -> WriteResult:
+        return run(
+            self._keys.put(
+                key,
+                value,
+                ttl=ttl,
+                lease=lease,
+                if_revision=if_revision,
+                if_absent=if_absent,
+                if_exists=if_exists,
+                idempotency_key=idempotency_key,
+            )
+        )
+
+    put.__doc__ = Keys.put.__doc__
     get = _blocking(Keys.get)
-    put = _blocking(Keys.put)
     delete = _blocking(Keys.delete)
     delete_prefix = _blocking(Keys.delete_prefix)
     increment = _blocking(Keys.increment)
