@@ -57,15 +57,22 @@ final class ContextTokens implements TokenStore {
       Contexts after =
           file.update(
               contexts -> {
-                Tokens stored = contexts.find(context.name()).map(Context::tokens).orElse(null);
+                Optional<Context> saved = contexts.find(context.name());
+                Tokens stored = saved.map(Context::tokens).orElse(null);
                 if (stored != null && !stored.equals(stale)) {
                   return contexts;
                 }
                 Tokens fresh = exchange.apply(stale);
                 exchanged.set(fresh);
-                return contexts.with(context.withTokens(fresh));
+                // A later login with a token file has no tokens to share, and must stay.
+                return saved.map(Context::issuerTokenFile).isPresent()
+                    ? contexts
+                    : contexts.with(context.withTokens(fresh));
               });
-      renewed = after.find(context.name()).map(Context::tokens).orElseThrow();
+      renewed =
+          Optional.ofNullable(exchanged.get())
+              .or(() -> after.find(context.name()).map(Context::tokens))
+              .orElseThrow();
     } catch (UncheckedIOException e) {
       Tokens fresh = exchanged.get();
       renewed = fresh == null ? exchange.apply(stale) : fresh;

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.cli.Cli;
 import io.quorate.cli.ExitCode;
+import io.quorate.client.Tokens;
 import io.quorate.proto.admin.ApiJson;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +98,20 @@ final class IssuerTokenLoginTest {
     cli.with(VARIABLE, Files.writeString(home.resolve("other"), "other").toString());
     assertThat(cli.run("whoami").out()).contains("other@shop");
     assertThat(cli.run("whoami", "--context=pod").out()).contains("first@shop");
+  }
+
+  @Test
+  void aRunningCommandOfAnEarlierSessionDoesNotUndoALogin() {
+    Tokens stale = new Tokens("a1", "r1", null);
+    Tokens fresh = new Tokens("a2", "r2", null);
+    Context earlier = Context.signedOut("pod", url, null, "shop", "admin").withTokens(stale);
+    ContextFile contexts = new ContextFile(home.resolve(".config/quorate"));
+    ContextTokens running = new ContextTokens(contexts, earlier, Assertions::fail);
+    login();
+    assertThat(contexts.read().find("pod")).isPresent();
+
+    assertThat(running.renew(stale, old -> fresh)).isEqualTo(fresh);
+    assertThat(cli.run("whoami").out()).contains("first@shop");
   }
 
   @Test
