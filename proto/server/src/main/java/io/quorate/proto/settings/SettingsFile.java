@@ -36,6 +36,7 @@ final class SettingsFile {
       Set.of(
           "QUORATE_CA",
           "QUORATE_CONTEXT",
+          "QUORATE_ISSUER_TOKEN_FILE",
           "QUORATE_NODE",
           "QUORATE_TENANT",
           "QUORATE_TOKEN",

@@ -403,12 +403,13 @@ class NodeConfigFileTest {
     logger.addAppender(lines);
     try {
       read(GOOD, Map.of("QUORATE_NODE", "n1", "QUORATE_NODE_IDD", "n1"));
+      read(GOOD, Map.of("QUORATE_ISSUER_TOKEN_FILE", "token"));
     } finally {
       logger.detachAppender(lines);
     }
 
     assertThat(lines.list.stream().map(ILoggingEvent::getFormattedMessage))
         .contains("the environment variable QUORATE_NODE_IDD stands for no key")
-        .noneMatch(line -> line.contains("QUORATE_NODE "));
+        .noneMatch(line -> line.contains("QUORATE_NODE ") || line.contains("QUORATE_ISSUER"));
   }
 }
