@@ -1,22 +1,29 @@
 package io.quorate.spring;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * A bean that Spring Cloud rebinds, and a new instance of its class with the values that a restart
@@ -42,8 +49,11 @@ record BeanCopy(ConfigurationPropertyName prefix, Object bean, Object copy) {
       try {
         change.preview(() -> bind(context, name, excluded)).ifPresent(copies::add);
       } catch (RuntimeException | Error e) {
-        if (canBind(context, name, excluded)) {
-          throw new RejectedChangeException(e);
+        // A copy lacks injected fields, so only the real bean can judge such a value.
+        boolean mayNeedInjection =
+            NestedExceptionUtils.getMostSpecificCause(e) instanceof NullPointerException;
+        if (!mayNeedInjection && canBind(context, name, excluded)) {
+          throw new RejectedChangeException(RejectedChangeException.describe(e));
         }
       }
     }
@@ -78,7 +88,9 @@ record BeanCopy(ConfigurationPropertyName prefix, Object bean, Object copy) {
     if (annotation == null
         || excluded.contains(name)
         || excluded.contains(type.getName())
-        || !PropertyReset.isJavaBean(type)) {
+        || !PropertyReset.isJavaBean(type)
+        || ownsResources(type)
+        || hasStaticState(type)) {
       return Optional.empty();
     }
     Object copy = BeanUtils.instantiateClass(type);
@@ -86,6 +98,24 @@ record BeanCopy(ConfigurationPropertyName prefix, Object bean, Object copy) {
         .getBean(ConfigurationPropertiesBindingPostProcessor.BEAN_NAME, BeanPostProcessor.class)
         .postProcessBeforeInitialization(copy, name);
     return Optional.of(new BeanCopy(ConfigurationPropertyName.of(annotation.prefix()), bean, copy));
+  }
+
+  private static boolean ownsResources(Class<?> type) {
+    return Stream.of(AutoCloseable.class, DisposableBean.class, Lifecycle.class)
+            .anyMatch(owner -> owner.isAssignableFrom(type))
+        || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+            .anyMatch(
+                method ->
+                    AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy"));
+  }
+
+  /** A copy's constructor or setters would write these fields for the whole application. */
+  private static boolean hasStaticState(Class<?> type) {
+    List<Field> fields = new ArrayList<>();
+    ReflectionUtils.doWithFields(type, fields::add, field -> !field.isSynthetic());
+    return fields.stream()
+        .map(Field::getModifiers)
+        .anyMatch(flags -> Modifier.isStatic(flags) && !Modifier.isFinal(flags));
   }
 
   /** Gives the bean the copy's value of a removed property. */

@@ -43,14 +43,19 @@ final class EnvironmentUpdater implements SmartLifecycle {
     sources
         .detachedPrefixes()
         .forEach(prefix -> reject(prefix, "another library has replaced the property source"));
-    Binder binder = Binder.get(context.getEnvironment());
-    for (ConfigFolder folder : applied.keySet()) {
-      if (!folder.settings().hasConnectionOf(QuorateProperties.bind(binder))) {
-        log.warn(
-            "import has another URL or token than the application; repeat it in the file that sets them prefix={}",
-            folder.prefix());
-      }
+    for (String prefix : prefixesWithOtherConnection()) {
+      log.warn(
+          "import has another URL or token than the application; repeat it in the file that sets them prefix={}",
+          prefix);
     }
+  }
+
+  List<String> prefixesWithOtherConnection() {
+    Binder binder = Binder.get(context.getEnvironment());
+    return applied.keySet().stream()
+        .filter(folder -> !folder.settings().hasConnectionOf(QuorateProperties.bind(binder)))
+        .map(ConfigFolder::prefix)
+        .toList();
   }
 
   @Override
@@ -178,7 +183,7 @@ final class EnvironmentUpdater implements SmartLifecycle {
     return applied.keySet().stream().map(ConfigFolder::prefix).min(String::compareTo);
   }
 
-  /** Returns the prefixes of the folders that are not current, each with the reason. */
+  /** Returns why folders, by their prefixes, or beans are not current. */
   Map<String, String> problems() {
     Map<String, String> problems = new TreeMap<>();
     applied.forEach(
@@ -188,6 +193,10 @@ final class EnvironmentUpdater implements SmartLifecycle {
           }
         });
     problems.putAll(rejections);
+    Set<String> failures = applier.lastingFailures();
+    if (!failures.isEmpty()) {
+      problems.put("beans", String.join(", ", failures));
+    }
     watches.forEach((prefix, watch) -> watch.problem().ifPresent(why -> problems.put(prefix, why)));
     return problems;
   }

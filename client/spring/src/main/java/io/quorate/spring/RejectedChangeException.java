@@ -6,8 +6,8 @@ import org.springframework.core.NestedExceptionUtils;
 
 /** A bean does not accept a change. It has no cause, because Spring's messages quote values. */
 final class RejectedChangeException extends RuntimeException {
-  RejectedChangeException(Throwable failure) {
-    super("the change is not applied: " + describe(failure));
+  RejectedChangeException(String reason) {
+    super("the change is not applied: " + reason);
   }
 
   static String describe(Throwable failure) {

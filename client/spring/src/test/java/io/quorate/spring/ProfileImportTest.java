@@ -20,7 +20,17 @@ final class ProfileImportTest extends ApplicationFixture {
       runProd();
       assertThat(resolve("${database}")).isEqualTo("production");
       assertThat(development.wasContacted).isFalse();
+      assertThat(context.getBean(EnvironmentUpdater.class).prefixesWithOtherConnection()).isEmpty();
     }
+  }
+
+  @Test
+  void aProfileThatChangesTheTokenWithoutTheImportIsNoticed() throws IOException {
+    write("application", importing("quorate:shop/", gateway));
+    write("application-prod", "quorate.token=another");
+    runProd();
+    assertThat(context.getBean(EnvironmentUpdater.class).prefixesWithOtherConnection())
+        .containsExactlyInAnyOrder("shop/", "shop,prod/");
   }
 
   @Test
