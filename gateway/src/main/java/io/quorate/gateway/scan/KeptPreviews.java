@@ -12,7 +12,6 @@ import io.quorate.internal.v1.RevertScope;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.proto.catalog.RevertWorks;
-import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
@@ -68,13 +67,7 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
             scope.getTenantId(),
             new ScanRange(RevertWorks.start(scope), RevertWorks.end(scope), true, false),
             false);
-    VersionRules rules = rules(scope, beforeMs);
-    KeptTarget.Builder target =
-        KeptTarget.newBuilder()
-            .setBeforeMs(beforeMs)
-            .addAllLosses(dispatcher.routing().table().lossesSince(scope.getTenantId(), beforeMs))
-            .setRules(
-                ByteString.copyFrom(rules.write(new ByteWriter(rules.bytes())).toByteArray()));
+    KeptTarget target = target(scope, beforeMs);
     return current
         .next(budget)
         .map(
@@ -85,6 +78,15 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
                     .setAsOfMs(beforeMs - 1)
                     .setKept(target)
                     .build());
+  }
+
+  KeptTarget target(RevertScope scope, long beforeMs) {
+    VersionRules rules = rules(scope, beforeMs);
+    return KeptTarget.newBuilder()
+        .setBeforeMs(beforeMs)
+        .addAllLosses(dispatcher.routing().table().lossesSince(scope.getTenantId(), beforeMs))
+        .setRules(ByteString.copyFrom(rules.write(new ByteWriter(rules.bytes())).toByteArray()))
+        .build();
   }
 
   /** Why a revert with this preview must not start, unless it may skip keys. */
@@ -157,13 +159,10 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
 
   /** A purge of only some of the keys does not hold up the revert of the others. */
   private static @Nullable String warning(RevertScope scope) {
-    byte[] prefix = RevertWorks.start(scope);
-    if (scope.getOneKey()) {
+    if (RevertWorks.showsDeletions(scope)) {
       return null;
-    } else if (!RevertWorks.rules(scope.getKept()).keepsAll(prefix)) {
-      return UNCOVERED;
     }
-    return RevertWorks.lost(scope.getKept()).covers(KeptNames.ofPrefix(prefix)) ? LOST : null;
+    return RevertWorks.rules(scope.getKept()).keepsAll(RevertWorks.start(scope)) ? LOST : UNCOVERED;
   }
 
   /** The next rows of all groups, in key order. */

@@ -91,6 +91,11 @@ public final class RevertScans {
    */
   private Future<RevertScope> resolveOrKept(RevertScope scope, ReadPoint point, long beforeMs) {
     return resolve(scope, point)
+        .map(
+            found ->
+                beforeMs != 0 && kept.hasRule(scope)
+                    ? found.toBuilder().setFallback(kept.target(scope, beforeMs)).build()
+                    : found)
         .recover(
             failure -> {
               if (Problems.codeOf(failure) != ErrorCode.REVISION_COMPACTED) {

@@ -125,7 +125,8 @@ public record RevertRoutes(
             resolved ->
                 resolved.toBuilder()
                     .setSkipUndecided(
-                        resolved.hasKept() && Boolean.TRUE.equals(request.skipUndecided()))
+                        (resolved.hasKept() || resolved.hasFallback())
+                            && Boolean.TRUE.equals(request.skipUndecided()))
                     .build())
         .compose(scans::requireDecided)
         .compose(

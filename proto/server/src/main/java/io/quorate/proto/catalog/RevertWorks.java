@@ -3,12 +3,14 @@ package io.quorate.proto.catalog;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.KeptTarget;
+import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertScopeOrBuilder;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.RevertWorkOrBuilder;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LostVersions;
@@ -82,9 +84,23 @@ public final class RevertWorks {
   public static boolean awaits(RevertWorkOrBuilder work, RevertStep step) {
     return step.getWriting() == work.getWriting()
         && step.getAtomic() == work.getAtomic()
+        && step.getFallenBack() == hasFallenBack(work.getScope())
         && step.getEpoch() == work.getHandover().getEpoch()
         && (work.getGroupsList().contains(step.getGroupId())
             || (!work.getWriting() && !step.getError().isEmpty()));
+  }
+
+  /** Whether a revert began with the history, and now reads the kept versions instead. */
+  public static boolean hasFallenBack(RevertScope scope) {
+    return scope.hasKept() && scope.hasFallback();
+  }
+
+  /** Whether the kept versions of a scope show each key that was deleted since their time. */
+  public static boolean showsDeletions(RevertScope scope) {
+    byte[] prefix = start(scope);
+    return scope.getOneKey()
+        || (rules(scope.getKept()).keepsAll(prefix)
+            && !lost(scope.getKept()).covers(KeptNames.ofPrefix(prefix)));
   }
 
   /** The rules that have applied since the time of a state. */

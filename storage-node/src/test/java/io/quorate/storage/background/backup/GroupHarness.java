@@ -46,7 +46,11 @@ public final class GroupHarness {
 
   /** A group without shards. */
   public static Group emptyGroup(String groupId, Path directory) {
-    return open(groupId, directory, () -> false, System::currentTimeMillis);
+    return emptyGroup(groupId, directory, System::currentTimeMillis);
+  }
+
+  public static Group emptyGroup(String groupId, Path directory, LongSupplier wallClockMs) {
+    return open(groupId, directory, () -> false, wallClockMs);
   }
 
   private static Group open(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.main.QuorateCli;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.testreport.SlowTest;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -153,6 +156,23 @@ final class LastingUndoTest {
         .contains("revision_compacted");
     assertThat(http("POST", path, request.replace(position, time)).getString("position"))
         .isEqualTo(time);
+  }
+
+  @Test
+  void aJobThatReadsTheHistoryCanFallBackToKeptVersions() throws IOException {
+    run("kv version-rule set spare/ 3");
+    push("spare/", 2, "good");
+    String time = push("spare/", 2, "bad");
+    String output = run("kv revert --yes --json --skip-undecided --prefix spare/ --before " + time);
+
+    JsonObject result =
+        new JsonObject(output.substring(output.indexOf('{'), output.lastIndexOf('}') + 1));
+    RevertScope scope =
+        cluster.endedJob(Long.parseLong(result.getString("job_id"))).getRevert().getScope();
+    assertThat(scope.hasKept()).isFalse();
+    assertThat(scope.getSkipUndecided()).isTrue();
+    assertThat(Instant.ofEpochMilli(scope.getFallback().getBeforeMs())).isEqualTo(time);
+    assertThat(RevertWorks.rules(scope.getFallback()).keepsAll(RevertWorks.start(scope))).isTrue();
   }
 
   @Test

@@ -5,7 +5,10 @@ import io.quorate.gateway.server.RealGateway;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.EndSessionsRequest;
 import io.quorate.internal.v1.IdentityChange;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.StartSessionRequest;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;
@@ -124,6 +127,17 @@ final class TwoTenants implements AutoCloseable {
                   Map.of());
     }
     return sessionId;
+  }
+
+  JobRecord endedJob(long jobId) throws IOException {
+    ListCatalogRequest request =
+        ListCatalogRequest.newBuilder().setPrefix(CatalogKeys.endedJob(jobId)).setLimit(1).build();
+    return JobRecord.parseFrom(
+        nodes
+            .calls()
+            .call(nodes.addressOf(NODE), Methods.CATALOG_LIST, request, Map.of())
+            .getRows(0)
+            .getRecord());
   }
 
   TokenForge tokens() {

@@ -46,7 +46,7 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
     this.formerOwners = formerOwners;
   }
 
-  /** A handover starts the first phase again. */
+  /** A handover or a fallback starts the first phase again. */
   @Override
   protected Optional<String> phase(JobRecord job, String groupId) {
     RevertWork work = job.getRevert();
@@ -57,7 +57,9 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
     }
     return RevertWorks.needs(work, groupId)
         ? Optional.of(
-            (work.getWriting() ? "writing-" : "checking-") + work.getHandover().getEpoch())
+            (work.getWriting() ? "writing-" : "checking-")
+                + work.getHandover().getEpoch()
+                + (RevertWorks.hasFallenBack(work.getScope()) ? "-kept" : ""))
         : Optional.empty();
   }
 
@@ -137,6 +139,7 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
           .setGroupId(group.groupId())
           .setWriting(job.getRevert().getWriting())
           .setAtomic(job.getRevert().getAtomic())
+          .setFallenBack(RevertWorks.hasFallenBack(job.getRevert().getScope()))
           .setEpoch(job.getRevert().getHandover().getEpoch());
     }
   }

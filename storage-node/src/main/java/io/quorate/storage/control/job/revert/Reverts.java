@@ -16,7 +16,6 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.RevertWorks;
-import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
@@ -43,9 +42,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and
- * any failure ends the job with nothing changed. Then all groups write, and none gives up because
- * of another. Before that, one group tries to write a small revert as one transaction.
+ * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and a
+ * failure ends the job with nothing changed, unless {@link KeptScopes} has a fallback. Then all
+ * groups write, and none gives up because of another. Before that, one group tries to write a small
+ * revert as one transaction.
  *
  * <p>During its first phase, a revert lets one move hand the tenant's shards over, and then starts
  * that phase again with the new owners. Any further move waits for it. So neither overlapping
@@ -80,7 +80,8 @@ public final class Reverts implements JobKind {
     String name = catalog.actor().getTenant();
     catalog.describe(RevertWorks.KIND, RevertWorks.target(requested)).setTenant(name);
     TenantRecord tenant = catalog.tenant(name);
-    RevertScope scope = requested.hasKept() ? withLosses(requested, tenant, catalog) : requested;
+    RevertScope scope =
+        requested.hasKept() ? KeptScopes.withLosses(requested, tenant, catalog) : requested;
     if (tenant.getTenantId() != scope.getTenantId()
         || tenant.getSuspended()
         || tenant.getRemoveAtMs() > 0) {
@@ -93,7 +94,12 @@ public final class Reverts implements JobKind {
             .filter(job -> RevertJob.reverts(job, tenant.getTenantId()))
             .toList();
     for (JobRecord job : own) {
-      if (request(job.getRevert().getScope()).equals(request(scope))) {
+      RevertScope running = job.getRevert().getScope();
+      RevertScope repeated =
+          RevertWorks.hasFallenBack(running) && scope.hasFallback()
+              ? KeptScopes.fallenBack(scope, tenant, catalog)
+              : scope;
+      if (request(running).equals(request(repeated))) {
         // The client has lost the response, or its connection.
         catalog.audit().setAction(AuditLog.NO_LINE);
         return job;
@@ -111,16 +117,6 @@ public final class Reverts implements JobKind {
     JobRecord.Builder job = Jobs.create(catalog).setRevert(work);
     origin(scope).forEach(catalog::detail);
     return Jobs.save(job, catalog);
-  }
-
-  /** The gateway's catalog may lack a purge that its revisions already have. */
-  private static RevertScope withLosses(
-      RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
-    List<Long> losses =
-        VersionLosses.since(catalog.cluster(), tenant, scope.getKept().getBeforeMs());
-    return scope.toBuilder()
-        .setKept(scope.getKept().toBuilder().clearLosses().addAllLosses(losses))
-        .build();
   }
 
   private static RevertWork work(
@@ -180,7 +176,7 @@ public final class Reverts implements JobKind {
 
   private static RevertScope request(RevertScope scope) {
     RevertScope.Builder request =
-        scope.toBuilder().clearReplaced().clearAsOfMs().clearMayBeAtomic();
+        scope.toBuilder().clearReplaced().clearAsOfMs().clearMayBeAtomic().clearFallback();
     return (scope.hasKept() ? request.clearTarget() : request).build();
   }
 
@@ -220,6 +216,14 @@ public final class Reverts implements JobKind {
     }
     if (work.getAtomic() && !step.hasCounts()) {
       work.clearAtomic();
+      return;
+    }
+    Optional<RevertScope> fallback = KeptScopes.fallbackAfter(step, job, catalog);
+    if (fallback.isPresent()) {
+      work.setScope(fallback.get())
+          .clearPlanned()
+          .clearGroups()
+          .addAllGroups(RevertWorks.owners(work));
       return;
     }
     List<String> others =

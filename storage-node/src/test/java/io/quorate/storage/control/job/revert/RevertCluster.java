@@ -23,6 +23,7 @@ import io.quorate.proto.job.Use;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.storage.background.backup.GroupHarness;
@@ -47,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The real catalog rules, moves and reverts on three groups, without Raft or a network. The
@@ -55,6 +57,7 @@ import java.util.concurrent.TimeUnit;
 final class RevertCluster implements AutoCloseable {
   final MoveCatalog catalog;
   final Map<String, Group> groups = new TreeMap<>();
+  WriteContext context = WriteContext.NONE;
 
   private final Semaphore reports = new Semaphore(0);
   private final RevertSteps steps =
@@ -64,15 +67,23 @@ final class RevertCluster implements AutoCloseable {
           this::read,
           new RevertHolds(() -> 600_000),
           () -> false);
+  private final AtomicLong skippedMs = new AtomicLong();
   private long viewRevision;
 
   RevertCluster(Path directory, FormatLevel level) throws IOException {
     catalog = new MoveCatalog(level);
     for (String id : List.of("g1", "g2", "g3")) {
-      groups.put(id, GroupHarness.emptyGroup(id, Files.createDirectory(directory.resolve(id))));
+      groups.put(
+          id,
+          GroupHarness.emptyGroup(id, Files.createDirectory(directory.resolve(id)), () -> skip(0)));
     }
     apply("g1", new Command.AssignShards(TENANT, 0, 3, 1, true));
     steps.onProgress(reports::release);
+  }
+
+  /** Sets the groups' wall clocks ahead, and returns their time. */
+  long skip(long ms) {
+    return System.currentTimeMillis() + skippedMs.addAndGet(ms);
   }
 
   private RevertRows read(RevertRead read) {
@@ -105,7 +116,8 @@ final class RevertCluster implements AutoCloseable {
                 Condition.ALWAYS,
                 bytes,
                 value.getBytes(UTF_8),
-                lifetime)));
+                lifetime),
+            context));
   }
 
   void delete(String key) {
@@ -115,7 +127,7 @@ final class RevertCluster implements AutoCloseable {
     apply(
         route.groupOf(shard).groupId(),
         new Command.Data(
-            new Operation.Delete(TENANT, shard, route.epoch(), Condition.ALWAYS, bytes)));
+            new Operation.Delete(TENANT, shard, route.epoch(), Condition.ALWAYS, bytes), context));
   }
 
   /** The tenant's keys in all groups. */
