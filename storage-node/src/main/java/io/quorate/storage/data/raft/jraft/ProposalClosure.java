@@ -53,7 +53,7 @@ final class ProposalClosure implements Closure {
     String text = status.getErrorMsg() == null ? "" : status.getErrorMsg();
     RaftError error = status.getRaftError();
     if (error == RaftError.EBUSY) {
-      proposal.rejected(Rejection.BUSY, text);
+      proposal.rejected(reasonOfBusy(status), text);
     } else if (error == RaftError.ENODESHUTDOWN) {
       proposal.rejected(Rejection.SHUTTING_DOWN, text);
     } else if (error == RaftError.EPERM && isBeforeTheLog(text)) {
@@ -61,6 +61,13 @@ final class ProposalClosure implements Closure {
     } else {
       proposal.lost(text.isEmpty() ? error.name() : text);
     }
+  }
+
+  /** A gateway passes an overload on to its client, but retries at a new leader. */
+  static Rejection reasonOfBusy(Status status) {
+    return "Is transferring leadership.".equals(status.getErrorMsg())
+        ? Rejection.NOT_LEADER
+        : Rejection.BUSY;
   }
 
   private static boolean isBeforeTheLog(String text) {

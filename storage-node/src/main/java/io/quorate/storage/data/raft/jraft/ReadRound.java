@@ -81,7 +81,8 @@ final class ReadRound extends RpcResponseClosureAdapter<ReadIndexResponse> imple
   private static Rejection reason(Status status) {
     RaftError error = status.getRaftError();
     return switch (error) {
-      case EBUSY, EAGAIN, ETIMEDOUT -> Rejection.BUSY;
+      case EBUSY -> ProposalClosure.reasonOfBusy(status);
+      case EAGAIN, ETIMEDOUT -> Rejection.BUSY;
       case ENODESHUTDOWN, ESHUTDOWN -> Rejection.SHUTTING_DOWN;
       case EIO, ESTATEMACHINE -> Rejection.FAILED;
       default -> Rejection.NOT_LEADER;

@@ -40,6 +40,15 @@ class ProposalClosureTest {
   }
 
   @Test
+  void aLeaderThatHandsOverSendsTheWriteToItsSuccessor() throws IOException {
+    String text = "Is transferring leadership.";
+    closure.run(new Status(RaftError.EBUSY, text));
+
+    assertThat(ends).containsExactly("rejected NOT_LEADER");
+    assertThat(constantsOf(NodeImpl.class)).contains(text);
+  }
+
+  @Test
   void aNonLeaderRejects() {
     closure.run(new Status(RaftError.EPERM, ProposalClosure.NOT_LEADER_TEXT));
     assertThat(ends).containsExactly("rejected NOT_LEADER");
