@@ -28,6 +28,9 @@ record HealthProbe(StageOptions options, DeliveryTarget target) {
   /** Empty if the check is a command. */
   static Optional<URI> url(String check) {
     if (!check.matches("(?is)https?://.*")) {
+      UsageChecks.check(
+          !check.matches("[\\w.-]*:\\d+(/\\S*)?"),
+          "the URL of --staged must begin with http:// or https://");
       return Optional.empty();
     }
     try {

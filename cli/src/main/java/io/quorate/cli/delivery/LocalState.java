@@ -26,6 +26,7 @@ final class LocalState {
   private Optional<PrefixState> previous = Optional.empty();
 
   private boolean isApplied;
+  private boolean hasWarned;
   private long appliedNanos;
   private String problem = "it waits for a state to start with";
 
@@ -120,8 +121,10 @@ final class LocalState {
     }
     if (isApplied) {
       String found = probe.once();
-      // A program that is starting fails its check, which is no reason for a warning.
       problem = found.isEmpty() ? probe.awaitHealthy() : found;
+      if (isBroken() && !hasWarned) {
+        note(problem);
+      }
       repairs.pause();
     } else {
       applyRunning();
@@ -135,6 +138,7 @@ final class LocalState {
     settle();
     if (isApplied) {
       problem = UNCHECKED;
+      hasWarned = false;
       repairs.reset();
     } else {
       note(failure);
@@ -145,6 +149,7 @@ final class LocalState {
   private void note(String found) {
     problem = found;
     if (!found.isEmpty()) {
+      hasWarned = true;
       log.accept("warning: " + found);
     }
   }

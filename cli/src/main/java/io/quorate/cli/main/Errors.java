@@ -53,6 +53,11 @@ record Errors(Shell shell) {
       say(
           (isOption ? "unknown option " : isCommand ? "unknown command " : "unexpected argument ")
               + first);
+      if (isOption
+          && spec.positionalParameters().stream()
+              .anyMatch(word -> word.paramLabel().equals("COMMAND"))) {
+        shell.say("A command that has options goes after --");
+      }
       List<String> elsewhere = isCommand ? meant(command, first) : List.of();
       if (!elsewhere.isEmpty()) {
         shell.say("Did you mean: " + String.join(", or ", elsewhere) + "?");

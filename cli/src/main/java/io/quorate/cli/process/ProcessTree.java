@@ -63,7 +63,14 @@ final class ProcessTree {
       emptySearches = 0;
       if (grace.minusNanos(System.nanoTime() - startNanos).isNegative() || isLate.getAsBoolean()) {
         running.forEach(ProcessHandle::destroyForcibly);
-        if (++kills == MAX_QUICK_KILLS) {
+        if (++kills == 1) {
+          System.err.println(
+              "warning: killed the command's processes "
+                  + running
+                  + (isLate.getAsBoolean()
+                      ? ""
+                      : ", which did not exit within " + grace.toSeconds() + " s of SIGTERM"));
+        } else if (kills == MAX_QUICK_KILLS) {
           System.err.println(
               "warning: waiting for processes of the command that can't be killed: " + running);
         }

@@ -138,7 +138,7 @@ class ConventionsTest {
   @Test
   void anOptionOfAGuardedCommandIsNotSwallowed() {
     assertThat(new Cli(home).run("lock", "l", "apt-get", "install", "--yes").err())
-        .contains("unknown option --yes");
+        .contains("unknown option --yes", "goes after --");
   }
 
   @Test

@@ -151,6 +151,7 @@ final class SignalTableIT {
       Await.until("the release", () -> client.locks().queue("other"), List::isEmpty);
 
       assertThat(orphan.info().command()).isEmpty();
+      assertThat(lock.output()).contains("did not exit within 1 s");
     }
   }
 

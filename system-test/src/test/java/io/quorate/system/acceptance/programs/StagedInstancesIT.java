@@ -107,6 +107,15 @@ final class StagedInstancesIT {
   }
 
   @Test
+  void aWrongCheckIsReported() throws Exception {
+    put("first");
+
+    start("run --health-timeout 1s", "exit 3", "exec sleep 900")
+        .awaitOutput("warning: the health check");
+    assertThat(cli("run --prefix p --watch --staged localhost:80/ true").err()).contains("http://");
+  }
+
+  @Test
   void aMisspelledPrefixFails() throws Exception {
     assertThat(start("run", "true", "true").awaitExit()).isEqualTo(ExitCode.NOT_FOUND);
   }
