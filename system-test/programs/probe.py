@@ -1,4 +1,4 @@
-"""A program that prints what it has inherited, and each signal that it gets. 
+"""A program that prints what it has inherited, and each signal that it gets.
 
 A line of input is its exit code.
 """

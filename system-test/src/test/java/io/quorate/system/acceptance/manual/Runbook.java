@@ -137,12 +137,7 @@ public final class Runbook implements AutoCloseable {
 
   /** Runs one command, which may fail. */
   public Command.Ended attempt(String command) throws Exception {
-    String filled = command;
-    for (Map.Entry<String, Callable<String>> placeholder : placeholders.entrySet()) {
-      if (filled.contains(placeholder.getKey())) {
-        filled = filled.replace(placeholder.getKey(), placeholder.getValue().call());
-      }
-    }
+    String filled = filled(command);
     Matcher assignment = ASSIGNMENT.matcher(filled);
     if (assignment.matches()) {
       Command.Ended assigned = execute(filled + "\nprintf %s \"$" + assignment.group(1) + '"');
@@ -158,9 +153,11 @@ public final class Runbook implements AutoCloseable {
   }
 
   /** Starts a command that ends with {@code &}. */
-  public BackgroundCommand start(String command) throws IOException {
+  public BackgroundCommand start(String command) throws Exception {
     return BackgroundCommand.start(
-        directory, environment, List.of("bash", "-c", "exec " + command.replaceFirst("&$", "")));
+        directory,
+        environment,
+        List.of("bash", "-c", "exec " + filled(command).replaceFirst("&$", "")));
   }
 
   /** Repeats a command until it succeeds and prints the text, as a reader does who waits for it. */
@@ -173,6 +170,16 @@ public final class Runbook implements AutoCloseable {
           boolean isDone = ended.exitCode() == ExitCode.OK && ended.out().contains(text);
           return isDone ? Optional.empty() : Optional.of(ended.out() + ended.err());
         });
+  }
+
+  private String filled(String command) throws Exception {
+    String filled = command;
+    for (Map.Entry<String, Callable<String>> placeholder : placeholders.entrySet()) {
+      if (filled.contains(placeholder.getKey())) {
+        filled = filled.replace(placeholder.getKey(), placeholder.getValue().call());
+      }
+    }
+    return filled;
   }
 
   private Step stepFor(String command) {

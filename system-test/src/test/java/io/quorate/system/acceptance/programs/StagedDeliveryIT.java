@@ -12,9 +12,8 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Programs;
 import io.quorate.system.move.Moves;
+import io.quorate.testreport.LongTest;
 import io.quorate.testreport.ReservedPort;
-import io.quorate.testreport.SlowTest;
-import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,12 +26,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Five nginx servers take changes in stages: three under {@code run}, and two beside a pull. */
-@SlowTest
-@Tag(Suite.CLIENTS)
+@LongTest
 final class StagedDeliveryIT {
   private static final String NGINX = "nginx -e stderr -p \"$PWD\" -c nginx.conf";
   private static final String CONFIGURATION =
