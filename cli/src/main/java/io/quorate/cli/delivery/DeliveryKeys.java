@@ -57,18 +57,20 @@ public record DeliveryKeys(String prefix) {
   }
 
   private <T> T decode(String name, byte[] value, Class<T> type) {
-    String invalid =
-        "the key %s is damaged or from a later version; upgrade this CLI, or delete the key"
-            .formatted(Shell.quoted(folder() + name));
     try {
       JsonNode json = ApiJson.MAPPER.readTree(value);
       if (json.path("format").asInt() != DeliveryRecord.FORMAT) {
-        throw CliException.error(invalid);
+        throw CliException.error(invalid(name));
       }
       return ApiJson.MAPPER.treeToValue(json, type);
     } catch (IOException e) {
-      throw new CliException(ExitCode.ERROR, invalid, e);
+      throw new CliException(ExitCode.ERROR, invalid(name), e);
     }
+  }
+
+  private String invalid(String name) {
+    return "the key %s is damaged or from a later version; upgrade this CLI, or delete the key"
+        .formatted(Shell.quoted(folder() + name));
   }
 
   /** Adds the remedy to a denied request. */

@@ -28,6 +28,10 @@ record DeliveryRecord(int format, List<String> passed, List<Turn> turns) {
       Stream.of(instance, name, state, failure).forEach(Objects::requireNonNull);
     }
 
+    boolean isOpenFor(String id) {
+      return instance.equals(id) && failure.isEmpty();
+    }
+
     Turn failed(String reason) {
       return new Turn(instance, name, state, reason);
     }
@@ -43,9 +47,7 @@ record DeliveryRecord(int format, List<String> passed, List<Turn> turns) {
   }
 
   Optional<Turn> openTurnOf(String instance) {
-    return turns.stream()
-        .filter(turn -> turn.instance().equals(instance) && turn.failure().isEmpty())
-        .findFirst();
+    return turns.stream().filter(turn -> turn.isOpenFor(instance)).findFirst();
   }
 
   DeliveryRecord with(Turn turn) {

@@ -60,9 +60,7 @@ final class DeliveryText {
 
   static String progress(DeliveryView view, String state) {
     return "%s of %s current"
-        .formatted(
-            view.instances().values().stream().filter(report -> report.serves(state)).count(),
-            Units.count(view.instances().size(), "instance"));
+        .formatted(view.countServing(state), Units.count(view.instances().size(), "instance"));
   }
 
   static String safe(String text) {

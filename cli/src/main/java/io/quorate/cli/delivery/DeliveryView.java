@@ -73,6 +73,10 @@ record DeliveryView(DeliveryRecord record, Map<String, InstanceReport> instances
     return record.without(turn -> halts(turn) && !turn.state().equals(current));
   }
 
+  long countServing(String state) {
+    return instances.values().stream().filter(report -> report.serves(state)).count();
+  }
+
   boolean hasDelivered(String state) {
     return !instances.isEmpty()
         && haltsOf(state).isEmpty()

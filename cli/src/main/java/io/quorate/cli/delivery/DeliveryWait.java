@@ -111,8 +111,7 @@ public final class DeliveryWait {
       }
       return isSettled;
     }
-    long serving =
-        view.instances().values().stream().filter(report -> report.serves(state)).count();
+    long serving = view.countServing(state);
     if (serving > mostServing) {
       mostServing = serving;
       progressNanos = System.nanoTime();

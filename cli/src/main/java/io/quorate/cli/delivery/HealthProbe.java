@@ -19,9 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Checks an instance's program. Each method returns the problem, or an empty text if there is none.
- */
+/** Checks an instance's program. Each method returns the problem, or an empty text on success. */
 record HealthProbe(StageOptions options, DeliveryTarget target) {
   private static final long INTERVAL_MS = 250;
 
@@ -44,7 +42,9 @@ record HealthProbe(StageOptions options, DeliveryTarget target) {
     }
   }
 
-  /** Waits until the check has passed for the minimum time, or has failed for good. */
+  /**
+   * Waits until the check has passed for the minimum time, the program exits, or the timeout ends.
+   */
   String awaitHealthy() throws InterruptedException {
     long startNanos = System.nanoTime();
     Optional<Duration> healthySince = Optional.empty();

@@ -239,8 +239,7 @@ public final class StagedInstance {
   private void resign() {
     reportResult();
     if (board.isListed()) {
-      board.update(
-          record -> record.without(turn -> turn.instance().equals(id) && turn.failure().isEmpty()));
+      board.update(record -> record.without(turn -> turn.isOpenFor(id)));
       board.withdraw();
     }
   }

@@ -32,11 +32,7 @@ record Preflight(Shell shell, MachineFiles files) {
   /** Rejects a machine with traces of a cluster that these commands have not set up. */
   void requireUnused() throws IOException, InterruptedException {
     Optional<String> trace =
-        Stream.concat(
-                Stream.of(SharedFile.values())
-                    .filter(file -> file != SharedFile.STORE_AUTHORITIES)
-                    .map(SharedFile::fileName),
-                Stream.of(ServerKind.values()).map(ServerKind::key))
+        Stream.concat(SharedFile.namesOfKeys(), Stream.of(ServerKind.values()).map(ServerKind::key))
             .filter(files::exists)
             .findFirst()
             .map(name -> files.path(name) + " exists");

@@ -25,9 +25,7 @@ record SetUpJournal(MachineFiles files) {
   private static final String STARTED = "servers started";
   private static final List<String> GUARDED =
       Stream.concat(
-              Stream.of(SharedFile.values())
-                  .filter(file -> file != SharedFile.STORE_AUTHORITIES)
-                  .map(SharedFile::fileName),
+              SharedFile.namesOfKeys(),
               Stream.of(ServerKind.values()).map(ServerKind::configuration))
           .toList();
 

@@ -104,6 +104,7 @@ final class CloudRefresh implements ChangeApplier {
     log.warn("listener of a refresh failed error={}", RejectedChangeException.describe(failure));
   }
 
+  /** An application's code can throw anything, which must not end the folder's updates. */
   private static void attempt(Runnable step, Set<String> failures) {
     try {
       step.run();

@@ -3,6 +3,7 @@ package io.quorate.proto.machine;
 import io.quorate.internal.v1.SharedConfiguration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The files that a join or a recovery file brings. A machine writes no others. */
 public enum SharedFile {
@@ -40,6 +41,11 @@ public enum SharedFile {
 
   public boolean isForGateways() {
     return this == AUTHORITIES || isSettingOfGateways(setting);
+  }
+
+  /** The files with the secrets and the authority of a cluster. */
+  public static Stream<String> namesOfKeys() {
+    return Stream.of(values()).filter(file -> file != STORE_AUTHORITIES).map(SharedFile::fileName);
   }
 
   /** Whether one configuration has the secrets and the authority of another. */

@@ -135,7 +135,7 @@ public final class HistoryHolds {
     return HistoryHold.limit(holds, wanted);
   }
 
-  /** The revision of a compaction that a tenant's rollbacks have delayed; 0 if there is none. */
+  /** The revision of a compaction that a tenant's rollbacks have delayed, or 0. */
   public synchronized long compactionDelayedBy(int tenantId) {
     return delayedCompactions.getOrDefault(tenantId, 0L);
   }
