@@ -117,6 +117,10 @@ public sealed interface Compare {
       }
     }
 
+    public boolean holdsFor(long total) {
+      return relation.holds(Long.compare(total, number));
+    }
+
     /** The comparison that the rest of the range must pass, given the sum of one part. */
     public OfKeys without(long part) {
       return new OfKeys(key, end, sum, relation, number - part);

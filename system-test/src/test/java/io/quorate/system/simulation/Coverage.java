@@ -9,6 +9,16 @@ enum Coverage {
   /** Two-phase commits with at most one participant. */
   TWO_GROUPS,
   THREE_GROUPS,
+  /** A staged attempt is committed by the first group that applies it. */
+  PARALLEL_COMMIT,
+  /** A staged attempt has needed a decide. */
+  DECIDE_AFTER_STAGE,
+  /** A new leader has found a receipt for a stage. */
+  RECOVERED_COMMIT,
+  /** A new leader has found none. */
+  RECOVERED_ABORT,
+  /** The decision of a deposed leader has met a fence. */
+  FENCED_COMMIT,
   /** A step has failed, so the decide has committed nothing. */
   FAILED_STEP,
   TTL_SET,

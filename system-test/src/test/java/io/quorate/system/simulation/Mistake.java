@@ -75,7 +75,13 @@ enum Mistake {
   /** A scan does not compare the last transactions of its first pages. */
   SCAN_IGNORES_COMMITS,
   /** A decide applies in a later term than the one in which its attempt began. */
-  DECIDE_IGNORES_TERM;
+  DECIDE_IGNORES_TERM,
+  /** A new leader of the home group aborts stages that a participant has applied. */
+  RECOVERY_IGNORES_RECEIPTS,
+  /** A participant lists its receipts, but still applies the decisions of a deposed leader. */
+  NO_FENCE,
+  /** A participant deletes a receipt before the home group has confirmed it. */
+  RECEIPT_DELETED_EARLY;
 
   boolean isOfTransactions() {
     return compareTo(GET_IGNORES_INTENTS) >= 0;

@@ -116,7 +116,10 @@ final class PlantedMistakesTest {
         found(Mistake.FREEZE_IGNORES_TRANSACTIONS, 20, Invariant.REPLICAS_AGREE),
         found(Mistake.EXPIRY_IGNORES_TRANSACTIONS, 200, Invariant.REPLICAS_AGREE),
         found(Mistake.SCAN_IGNORES_COMMITS, 100, Invariant.NOBODY_SEES_HALF),
-        found(Mistake.DECIDE_IGNORES_TERM, 100, Invariant.REPLICAS_AGREE));
+        found(Mistake.DECIDE_IGNORES_TERM, 100, Invariant.REPLICAS_AGREE),
+        found(Mistake.RECOVERY_IGNORES_RECEIPTS, 50, Invariant.TRANSACTIONS_ARE_ATOMIC),
+        found(Mistake.NO_FENCE, 100, Invariant.TRANSACTIONS_ARE_ATOMIC),
+        found(Mistake.RECEIPT_DELETED_EARLY, 50, Invariant.TRANSACTIONS_ARE_ATOMIC));
   }
 
   @ParameterizedTest(name = "{0}")

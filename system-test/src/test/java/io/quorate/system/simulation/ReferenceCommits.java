@@ -2,6 +2,7 @@ package io.quorate.system.simulation;
 
 import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.TxnParticipant;
+import io.quorate.internal.v1.TxnRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -16,6 +17,7 @@ import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.simulation.ReferenceState.Row;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,20 +41,30 @@ final class ReferenceCommits {
   private final Function<String, ReferenceState> groups;
   private final SerialModel serial;
   private final Map<Long, Intent> intents = new LinkedHashMap<>();
-  private final Map<Long, CommitRecord> records = new LinkedHashMap<>();
+  private final Map<CommitNumber, CommitRecord> records = new LinkedHashMap<>();
+
+  private final Map<Integer, Long> fences = new HashMap<>();
+  private final Map<Integer, Long> lastNumbers = new HashMap<>();
+
+  /** The tenants of the receipts, by the ids of their attempts. */
+  private final Map<Long, Integer> receipts = new HashMap<>();
+
+  private record CommitNumber(int tenantId, long number) {}
 
   private record CommitRecord(int tenantId, @Nullable RequestId requestId) {}
 
   private static final class Intent {
+    final CommitCommand.Prepare prepare;
     final GroupPart part;
     final long revision;
     final List<ReferenceLock> locks;
     final Set<LeaseName> pins;
 
-    /** Set when a decide commits this intent. */
+    /** Set by a decide, or when the first group applies a staged attempt. */
     SerialModel.@Nullable Request committed;
 
-    Intent(GroupPart part, long revision, Set<LeaseName> pins) {
+    Intent(CommitCommand.Prepare prepare, GroupPart part, long revision, Set<LeaseName> pins) {
+      this.prepare = prepare;
       this.part = part;
       this.revision = revision;
       this.locks = ReferenceLock.of(part.plain());
@@ -71,9 +83,10 @@ final class ReferenceCommits {
     this.serial = serial;
   }
 
-  /** Whether a tenant has an intent or a record here. */
+  /** Whether a tenant has an intent, a receipt or a record here. */
   boolean has(int tenantId) {
     return intentsOf(tenantId).findAny().isPresent()
+        || receipts.containsValue(tenantId)
         || records.values().stream().anyMatch(record -> record.tenantId() == tenantId);
   }
 
@@ -144,15 +157,24 @@ final class ReferenceCommits {
     CommitCommand step = command.step();
     GroupPart part = command.part();
     if (part != null && step.hasPrepare()) {
-      prepare(step.getPrepare().getId(), part, stampMs);
+      CommitCommand.Prepare prepare = step.getPrepare();
+      if (!prepare.hasStage()
+          || (prepare.getStage().getTerm() == term && !rejectsAtHome(part, term))) {
+        prepare(prepare, part, stampMs);
+      }
     } else if (part != null && step.getDecide().getTerm() != term) {
       world.count(Coverage.DECIDE_OF_EARLIER_TERM);
     } else if (part != null) {
       decide(step.getDecide(), part);
     } else if (step.hasResolve()) {
       resolve(step.getTenantId(), step.getResolve());
+    } else if (step.hasConfirm()) {
+      confirm(step.getTenantId(), step.getConfirm(), term);
+    } else if (step.getFence() > fences.getOrDefault(step.getTenantId(), 0L)) {
+      fences.put(step.getTenantId(), step.getFence());
+      state.advanceBeyond(0);
     } else if (step.hasFinish()) {
-      finish(step.getFinish());
+      finish(step.getTenantId(), step.getFinish());
     } else if (step.hasRecall()) {
       world.count(Coverage.RECALL);
     }
@@ -169,8 +191,32 @@ final class ReferenceCommits {
         || blocks(part.operation().tenantId(), ReferenceLock.of(part.plain()));
   }
 
-  private void prepare(long id, GroupPart part, long stampMs) {
-    if (intents.containsKey(id) || rejects(part)) {
+  private boolean rejectsAtHome(GroupPart part, long term) {
+    int tenantId = part.operation().tenantId();
+    RequestId requestId = requestIdOf(part);
+    return rejects(part)
+        || !inDoubt(tenantId, term).isEmpty()
+        || (requestId != null
+            && (records.containsValue(new CommitRecord(tenantId, requestId))
+                || stagesOf(tenantId).anyMatch(stage -> requestId.equals(requestIdOf(stage.part)))
+                || state.answers.containsKey(requestId.derived(0))));
+  }
+
+  private Stream<Intent> stagesOf(int tenantId) {
+    return intentsOf(tenantId).filter(intent -> intent.prepare.hasStage());
+  }
+
+  private List<Long> inDoubt(int tenantId, long term) {
+    return stagesOf(tenantId)
+        .map(intent -> intent.prepare)
+        .filter(prepare -> prepare.getStage().getTerm() != term)
+        .map(CommitCommand.Prepare::getId)
+        .toList();
+  }
+
+  private void prepare(CommitCommand.Prepare prepare, GroupPart part, long stampMs) {
+    long id = prepare.getId();
+    if (intents.containsKey(id) || receipts.containsKey(id) || rejects(part)) {
       return;
     }
     int tenantId = part.operation().tenantId();
@@ -196,17 +242,18 @@ final class ReferenceCommits {
       world.count(Coverage.PREPARE_OF_OVERDUE_KEY);
       return;
     }
-    intents.put(id, new Intent(part, state.advanceBeyond(0), pins));
+    intents.put(id, new Intent(prepare, part, state.advanceBeyond(0), pins));
   }
 
   private void decide(CommitCommand.Decide decide, GroupPart part) {
     int tenantId = part.operation().tenantId();
     RequestId requestId = requestIdOf(part);
     CommitRecord record = new CommitRecord(tenantId, requestId);
-    if (rejects(part)
-        || (requestId != null
-            && (records.containsValue(record)
-                || state.answers.containsKey(requestId.derived(0))))) {
+    if (discard(decide.getId())) {
+      world.count(Coverage.DECIDE_AFTER_STAGE);
+      state.resumeExpiry(tenantId);
+    }
+    if (rejectsAtHome(part, decide.getTerm())) {
       return;
     }
     Txn txn = part.plain().txn();
@@ -218,35 +265,108 @@ final class ReferenceCommits {
       storeOutcome(record);
       return;
     }
+    SerialModel.Request request =
+        commitPoint(decide.getId(), txn, decide.getParticipantsList(), succeeded);
+    if (request == null) {
+      return;
+    }
+    long number = state.advanceBeyond(decide.getOthers().getLastCommit());
+    requireOrder(request, number);
+    records.put(new CommitNumber(tenantId, number), record);
+    if (decide.getParticipantsCount() == 0 && requestId != null) {
+      storeApplied(tenantId, requestId);
+    }
+    write(request, part.shards(), run);
+  }
+
+  /** Commits an attempt in the serial model; null if that breaks an invariant. */
+  private SerialModel.@Nullable Request commitPoint(
+      long id, Txn atHome, List<TxnParticipant> participants, boolean succeeded) {
     List<Intent> prepared = new ArrayList<>();
-    for (TxnParticipant participant : decide.getParticipantsList()) {
-      Intent intent = groups.apply(participant.getGroupId()).commits.intents.get(decide.getId());
+    for (TxnParticipant participant : participants) {
+      Intent intent = groups.apply(participant.getGroupId()).commits.intents.get(id);
       if (intent == null || intent.revision != participant.getIntentRevision()) {
         world.broken(
             Invariant.TRANSACTIONS_ARE_ATOMIC,
             "a transaction is committed without its intent in " + participant.getGroupId());
-        return;
+        return null;
       }
       prepared.add(intent);
-    }
-    records.put(state.advanceBeyond(decide.getOthers().getLastCommit()), record);
-    if (prepared.isEmpty() && requestId != null) {
-      storeApplied(tenantId, requestId);
     }
     world.count(prepared.size() > 1 ? Coverage.THREE_GROUPS : Coverage.TWO_GROUPS);
     SerialModel.Request request =
         serial.commit(
             Stream.concat(
-                    Stream.of(txn), prepared.stream().map(intent -> intent.part.plain().txn()))
+                    Stream.of(atHome), prepared.stream().map(intent -> intent.part.plain().txn()))
                 .toList(),
             succeeded);
     prepared.forEach(intent -> intent.committed = request);
-    write(request, part.shards(), run);
+    return request;
+  }
+
+  /**
+   * At the home group: some group applies a decision, which commits it unless another was first.
+   */
+  private void commitStage(TxnRecord decision) {
+    Intent stage = intents.get(decision.getId());
+    if (stage == null) {
+      world.broken(Invariant.TRANSACTIONS_ARE_ATOMIC, "a decision is applied without its stage");
+    } else if (stage.committed == null) {
+      world.count(Coverage.PARALLEL_COMMIT);
+      stage.committed =
+          commitPoint(
+              decision.getId(),
+              stage.part.plain().txn(),
+              decision.getParticipantsList(),
+              decision.getSucceeded());
+    }
+  }
+
+  private void confirm(int tenantId, CommitCommand.Confirm confirm, long term) {
+    List<Long> inDoubt = inDoubt(tenantId, term);
+    List<Long> committed = confirm.getCommitsList().stream().map(TxnRecord::getId).toList();
+    if (!inDoubt.stream()
+        .allMatch(id -> committed.contains(id) || confirm.getAbortsList().contains(id))) {
+      return;
+    }
+    inDoubt.forEach(
+        id ->
+            world.count(
+                committed.contains(id) ? Coverage.RECOVERED_COMMIT : Coverage.RECOVERED_ABORT));
+    long before = state.revision();
+    for (TxnRecord decision : confirm.getCommitsList()) {
+      Intent stage = intents.get(decision.getId());
+      if (stage != null) {
+        commitStage(decision);
+        state.advanceBeyond(decision.getNumber() - 1);
+        applyIntent(stage, decision.getSucceeded(), decision.getNumber());
+        records.put(
+            new CommitNumber(tenantId, decision.getNumber()),
+            new CommitRecord(tenantId, requestIdOf(stage.part)));
+      }
+    }
+    confirm.getAbortsList().forEach(this::discard);
+    if (state.revision() != before) {
+      state.resumeExpiry(tenantId);
+    }
+  }
+
+  private void requireOrder(SerialModel.Request request, long number) {
+    Long last = lastNumbers.put(request.tenantId, number);
+    world.require(
+        last == null || last < number,
+        Invariant.NOBODY_SEES_HALF,
+        () -> request + " is applied with the number " + number + ", after " + last);
   }
 
   private void resolve(int tenantId, CommitCommand.Resolve resolve) {
     long before = state.revision();
     for (CommitCommand.Resolve.Commit commit : resolve.getCommitsList()) {
+      if (commit.hasUnconfirmed()
+          && commit.getUnconfirmed().getStageRevision() <= fences.getOrDefault(tenantId, 0L)) {
+        world.count(Coverage.FENCED_COMMIT);
+        break;
+      }
       Intent intent = intents.get(commit.getId());
       if (intent != null && intent.revision == commit.getIntentRevision()) {
         commit(commit, intent);
@@ -255,14 +375,8 @@ final class ReferenceCommits {
       }
     }
     for (long id : resolve.getAbortsList()) {
-      Intent intent = intents.remove(id);
-      if (intent != null) {
+      if (!discard(id) && receipts.remove(id) != null) {
         state.advanceBeyond(0);
-        world.count(Coverage.ABORT);
-        world.require(
-            intent.committed == null,
-            Invariant.TRANSACTIONS_ARE_ATOMIC,
-            () -> "a part of the committed " + intent.committed + " is discarded");
       }
     }
     if (state.revision() != before) {
@@ -270,37 +384,65 @@ final class ReferenceCommits {
     }
   }
 
-  private void commit(CommitCommand.Resolve.Commit commit, Intent intent) {
+  /** Returns whether the attempt had an intent. */
+  private boolean discard(long id) {
+    Intent intent = intents.remove(id);
+    if (intent != null) {
+      state.advanceBeyond(0);
+      world.count(Coverage.ABORT);
+      world.require(
+          intent.committed == null,
+          Invariant.TRANSACTIONS_ARE_ATOMIC,
+          () -> "a part of the committed " + intent.committed + " is discarded");
+    }
+    return intent != null;
+  }
+
+  private void applyIntent(Intent intent, boolean succeeded, long number) {
     SerialModel.Request request = intent.committed;
     if (request == null) {
       world.broken(
           Invariant.NOTHING_IS_APPLIED_TWICE, "an intent is applied that no decide has named");
       return;
     }
-    intents.remove(commit.getId());
-    state.advanceBeyond(0);
+    requireOrder(request, number);
+    intents.remove(intent.prepare.getId());
     GroupPart part = intent.part;
     ReferenceTxn run = start(request.tenantId, part.shards());
     world.require(
-        run.run(part.plain().txn().branch(commit.getSucceeded()))
+        run.run(part.plain().txn().branch(succeeded))
             && part.shards().stream()
                 .allMatch(shard -> state.ownedSince(new Place(request.tenantId, shard)) > 0),
         Invariant.TRANSACTIONS_ARE_ATOMIC,
         () -> "a part of the committed " + request + " can't be applied");
     write(request, part.shards(), run);
-    RequestId requestId = requestIdOf(part);
+  }
+
+  private void commit(CommitCommand.Resolve.Commit commit, Intent intent) {
+    int tenantId = intent.part.operation().tenantId();
+    if (commit.hasUnconfirmed()) {
+      boolean isNamed =
+          commit.getUnconfirmed().getParticipantsList().stream()
+              .anyMatch(participant -> participant.getIntentRevision() == intent.revision);
+      if (intent.committed == null && isNamed) {
+        groups.apply(intent.prepare.getHome()).commits.commitStage(commit.getUnconfirmed());
+      }
+      receipts.put(commit.getId(), tenantId);
+    }
+    state.advanceBeyond(0);
+    applyIntent(intent, commit.getSucceeded(), commit.getNumber());
+    RequestId requestId = requestIdOf(intent.part);
     if (requestId != null) {
-      storeApplied(request.tenantId, requestId);
+      storeApplied(tenantId, requestId);
       storeApplied(
-          request.tenantId,
-          new RequestId(commit.getId(), intent.revision).derived(commit.getNumber()));
+          tenantId, new RequestId(commit.getId(), intent.revision).derived(commit.getNumber()));
     }
   }
 
-  private void finish(CommitCommand.Finish finish) {
+  private void finish(int tenantId, CommitCommand.Finish finish) {
     long before = state.revision();
     for (CommitCommand.Finish.Result result : finish.getResultsList()) {
-      CommitRecord record = records.remove(result.getNumber());
+      CommitRecord record = records.remove(new CommitNumber(tenantId, result.getNumber()));
       if (record != null) {
         storeOutcome(record);
         if (state.revision() == before) {

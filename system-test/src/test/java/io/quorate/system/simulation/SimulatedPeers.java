@@ -9,6 +9,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.commit.TxnPeers;
@@ -106,6 +107,20 @@ final class SimulatedPeers implements TxnPeers {
             home.raft().campaign();
           });
       return world.between(0, 40 * MS);
+    } else if (command.getResolve().getCommitsList().stream()
+            .anyMatch(CommitCommand.Resolve.Commit::hasUnconfirmed)
+        && world.chance(80)) {
+      // The coordinator is deposed before it proposes the confirm, and its call may follow a fence.
+      SimulatedReplica deposed =
+          cluster
+              .node(process.id())
+              .replica(
+                  routing.tenant(command.getTenantId()).groupOf(TenantRoute.HOME_SHARD).groupId());
+      if (deposed != null && deposed.raft().isLeader()) {
+        deposed.raft().stepDown("fate");
+        process.soon("campaigns", () -> deposed.raft().campaign());
+      }
+      return world.chance(500) ? 0 : world.between(0, 200 * MS);
     } else if (prepare != null
         && command.getResolve().getCommitsCount() > 0
         && world.chance(hasRequestId(prepare) ? 30 : 200)) {

@@ -23,7 +23,7 @@ final class SimulatedTransactionsTest {
 
   /** Only a long run is certain to reach these cases. */
   private static final EnumSet<Coverage> RARE =
-      EnumSet.of(Coverage.PREPARE_OF_OVERDUE_KEY, Coverage.EARLIER_POSITION, Coverage.PINNED_LEASE);
+      EnumSet.of(Coverage.PREPARE_OF_OVERDUE_KEY, Coverage.EARLIER_POSITION);
 
   @TempDir(factory = MemoryDirectory.class)
   private Path home;
@@ -58,25 +58,6 @@ final class SimulatedTransactionsTest {
     assertThat(coverage.get(Coverage.TWO_GROUPS)).isGreaterThan((int) (10 * count));
     assertThat(coverage.get(Coverage.THREE_GROUPS)).isGreaterThan((int) (2 * count));
     assertThat(moves).isGreaterThan((int) count);
-  }
-
-  /**
-   * In the first seed, a watch resumes just below the revision to which its tenant has compacted.
-   * In the second, a scan of the past finds a shard in both groups of a move, and the target has
-   * changed it.
-   */
-  @ParameterizedTest
-  @ValueSource(longs = {1_504, 1_732})
-  void theModelKnowsRareCases(long seed) {
-    assertThat(run(seed).history()).isNotEmpty();
-  }
-
-  /** After a change of the simulation, this may need another seed. */
-  @Test
-  @SlowTest
-  @Tag(Suite.CONTROL)
-  void anIntentDelaysTheEndOfALease() {
-    assertThat(run(27).coverage()).containsKey(Coverage.PINNED_LEASE);
   }
 
   @ParameterizedTest

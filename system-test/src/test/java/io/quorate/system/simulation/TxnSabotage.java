@@ -38,7 +38,8 @@ final class TxnSabotage {
     CommitCommand command = call.getCommand();
     if (mistake == Mistake.FINISH_BEFORE_RESOLVE && command.getResolve().getCommitsCount() > 0) {
       return reply.exceptionally(lost -> Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN));
-    } else if (mistake == Mistake.ORPHANS_STAY && command.hasInquire()) {
+    } else if ((mistake == Mistake.ORPHANS_STAY && command.hasInquire())
+        || (mistake == Mistake.RECOVERY_IGNORES_RECEIPTS && command.hasFence())) {
       return reply.thenApply(ignored -> TxnReply.getDefaultInstance());
     }
     return reply;
@@ -60,6 +61,14 @@ final class TxnSabotage {
     } else if ((mistake == Mistake.NO_SHARED_LOCKS || mistake == Mistake.RANGES_LOCK_EXISTING_KEYS)
         && call.getCommand().hasPrepare()) {
       return prepareWithFewerLocks(cluster, group, changed);
+    } else if (mistake == Mistake.NO_FENCE && call.getCommand().hasFence()) {
+      changed.getCommandBuilder().setFence(0);
+    } else if (mistake == Mistake.RECEIPT_DELETED_EARLY) {
+      call.getCommand()
+          .getResolve()
+          .getCommitsList()
+          .forEach(
+              commit -> changed.getCommandBuilder().getResolveBuilder().addAborts(commit.getId()));
     } else if (mistake == Mistake.TIMEOUT_DISCARDS_INTENT && call.getCommand().hasPrepare()) {
       CommitCommand.Builder abort = call.getCommand().toBuilder();
       abort.getResolveBuilder().addAborts(call.getCommand().getPrepare().getId());

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoutingTable {
   private final Map<String, HostPort> nodes = new HashMap<>();
+  private final Map<String, Set<String>> voters = new HashMap<>();
   private final Map<String, GroupRoute> groups = new HashMap<>();
   private final TenantDirectory directory;
   private final Set<Integer> removed = new HashSet<>();
@@ -74,6 +76,9 @@ public final class RoutingTable {
     for (GroupRecord group : view.getGroupsList()) {
       table.groups.put(
           group.getGroupId(), new GroupRoute(group.getGroupId(), group.getReplicasList()));
+      Set<String> voters = new HashSet<>(group.getReplicasList());
+      group.getLearnersList().forEach(voters::remove);
+      table.voters.put(group.getGroupId(), voters);
     }
     view.getRemovedTenantsList().forEach(gone -> table.removed.add(gone.getTenantId()));
     if (!table.groups.keySet().containsAll(directory.shardsByGroup().keySet())) {
@@ -290,6 +295,15 @@ public final class RoutingTable {
   /** The catalog from which this table was built. */
   public TenantDirectory directory() {
     return directory;
+  }
+
+  /** Whether all nodes can stage transactions. */
+  public boolean hasParallelCommits() {
+    return FormatLevel.OPERATIONS.isActiveIn(directory.view());
+  }
+
+  public boolean haveSameVoters(String groupId, String otherId) {
+    return Objects.equals(voters.get(groupId), voters.get(otherId));
   }
 
   public boolean hasGroup(String groupId) {

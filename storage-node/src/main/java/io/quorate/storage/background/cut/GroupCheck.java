@@ -34,7 +34,8 @@ record GroupCheck(
       StuckCommits stuck) {
     int tenantId = request.getTenantId();
     long current = machine.position().revision();
-    // A transaction can be applied in only some groups while its home group has the record. The
+    // A transaction can be applied in only some groups while its home group has a record or a
+    // stage. The
     // changes are read later, so they include the end of any record that is missing here.
     Map<Integer, TxnRecord> open =
         machine.transactions().oldestRecordsWithin(tenantId, request.getCutGroupsList());

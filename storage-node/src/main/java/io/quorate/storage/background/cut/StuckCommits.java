@@ -23,7 +23,7 @@ final class StuckCommits {
         .removeIf(
             mark ->
                 mark.getValue().groupId().equals(groupId)
-                    && open.recordsOf(mark.getKey()).isEmpty());
+                    && open.committing(mark.getKey()).findAny().isEmpty());
     oldest.forEach(
         (tenantId, record) ->
             marks.merge(

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.TxnPart;
+import io.quorate.internal.v1.TxnRecord;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
@@ -151,6 +152,16 @@ public sealed interface Command {
         throw new IllegalArgumentException(
             "step " + step.getStepCase() + " of tenant " + step.getTenantId());
       }
+    }
+
+    /** What all groups get to apply their parts of a transaction. */
+    public static CommitCommand.Resolve.Commit.Builder commitOf(TxnRecord record) {
+      return CommitCommand.Resolve.Commit.newBuilder()
+          .setId(record.getId())
+          .setSucceeded(record.getSucceeded())
+          .setNumber(record.getNumber())
+          .setWriters(record.getWriters())
+          .setTimeMs(record.getTimeMs());
     }
 
     public static CommitStep of(CommitCommand step) {

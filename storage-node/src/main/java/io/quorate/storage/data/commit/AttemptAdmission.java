@@ -49,6 +49,11 @@ final class AttemptAdmission {
   /** A decide waits only briefly for its turn, so this window is what protects a light tenant. */
   private static final long SHARED_WINDOW = 2L * Work.TURN;
 
+  static final int LIGHT_ATTEMPTS = 16;
+
+  /** A confirm does not wait for a turn, so all light attempts together fit the shared window. */
+  static final long LIGHT_WORK = SHARED_WINDOW / LIGHT_ATTEMPTS;
+
   private final IntPredicate hasLightNeighbour;
   private final LongSupplier nanoTime;
   private final TaskTimer timer;
@@ -120,6 +125,22 @@ final class AttemptAdmission {
     boolean isWanted() {
       synchronized (AttemptAdmission.this) {
         return !tenant.queued.isEmpty();
+      }
+    }
+
+    /** Whether another attempt of the tenant has waited for a lock, or for a failed group. */
+    boolean isContended() {
+      synchronized (AttemptAdmission.this) {
+        return tenant.admitted > tenant.running.size();
+      }
+    }
+
+    /**
+     * Whether the attempt is small and one of few, so that its latency matters more than its work.
+     */
+    boolean isLight() {
+      synchronized (AttemptAdmission.this) {
+        return weight <= LIGHT_WORK && tenant.admitted <= LIGHT_ATTEMPTS;
       }
     }
 

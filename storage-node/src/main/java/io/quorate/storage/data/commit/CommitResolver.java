@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers a home group's commit records to their participants, and then deletes them. It works
- * from the replicated state alone, so a new leader continues where the last one stopped.
+ * Delivers a home group's commit records to their participants, and then deletes them. The records
+ * are replicated, so a new leader continues where the last one stopped. The unconfirmed decisions
+ * of {@link ParallelCommits} are delivered behind them.
  *
  * <p>Each tenant has one call in flight to each participant. That call begins with the oldest
  * record that the participant has not acknowledged, so records arrive in order even if calls are
@@ -40,6 +41,8 @@ final class CommitResolver {
 
   private final Group group;
   private final TxnPeers peers;
+  private final ParallelCommits parallel;
+  private final ReceiptCleanup receipts;
 
   // Guarded by this. The keys are the ids of attempts, and for acknowledgements first the tenants.
   private final Map<Integer, Map<Long, Map<String, Outcome>>> acknowledged = new HashMap<>();
@@ -49,9 +52,11 @@ final class CommitResolver {
   /** A tenant's calls to one group. Those to this group finish records. */
   private record Channel(int tenantId, String groupId) {}
 
-  CommitResolver(Group group, TxnPeers peers) {
+  CommitResolver(Group group, TxnPeers peers, ParallelCommits parallel) {
     this.group = group;
     this.peers = peers;
+    this.parallel = parallel;
+    this.receipts = new ReceiptCleanup(group.clock().timer(), peers);
   }
 
   /**
@@ -65,12 +70,10 @@ final class CommitResolver {
     expected.remove(id);
   }
 
-  /** Starts the calls that are due. */
-  void proceed() {
-    proceed(group.machine().transactions().records().keySet());
-  }
-
-  /** Looks only at some tenants, so that the stuck records of another cost them nothing. */
+  /**
+   * Starts the calls that are due. It looks only at some tenants, so that the stuck records of
+   * another cost them nothing.
+   */
   void proceed(Set<Integer> tenants) {
     List<Runnable> actions = new ArrayList<>();
     synchronized (this) {
@@ -85,7 +88,7 @@ final class CommitResolver {
         expected.clear();
       } else {
         for (int tenantId : tenants) {
-          List<TxnRecord> records = group.machine().transactions().recordsOf(tenantId);
+          List<TxnRecord> records = parallel.recordsAndDecisions(tenantId);
           plan(tenantId, records, actions);
           Set<Long> open = new HashSet<>();
           records.forEach(record -> open.add(record.getId()));
@@ -111,7 +114,7 @@ final class CommitResolver {
           due.computeIfAbsent(participant.getGroupId(), first -> new ArrayList<>()).add(record);
         }
       }
-      if (outcomes.size() == record.getParticipantsCount()) {
+      if (outcomes.size() == record.getParticipantsCount() && isConfirmed(record)) {
         due.computeIfAbsent(group.groupId(), first -> new ArrayList<>()).add(record);
         CompletableFuture<Collection<Outcome>> waiting = expected.remove(record.getId());
         if (waiting != null) {
@@ -132,6 +135,10 @@ final class CommitResolver {
         });
   }
 
+  private static boolean isConfirmed(TxnRecord record) {
+    return record.getTerm() == 0;
+  }
+
   private void resolve(Channel channel, List<TxnRecord> records) {
     CommitCommand.Builder command = CommitCommand.newBuilder().setTenantId(channel.tenantId());
     long bytes = 0;
@@ -145,16 +152,14 @@ final class CommitResolver {
         break;
       }
       bytes += participant.getReadBytes();
-      command
-          .getResolveBuilder()
-          .addCommitsBuilder()
-          .setId(record.getId())
-          .setIntentRevision(participant.getIntentRevision())
-          .setSucceeded(record.getSucceeded())
-          .setNumber(record.getNumber())
-          .setWriters(record.getWriters())
-          .setTimeMs(record.getTimeMs())
-          .setReadBytes(participant.getReadBytes());
+      CommitCommand.Resolve.Commit.Builder commit =
+          Command.CommitStep.commitOf(record)
+              .setIntentRevision(participant.getIntentRevision())
+              .setReadBytes(participant.getReadBytes());
+      if (!isConfirmed(record)) {
+        commit.setUnconfirmed(record);
+      }
+      command.getResolveBuilder().addCommits(commit);
     }
     TxnCall call = TxnCall.newBuilder().setGroupId(channel.groupId()).setCommand(command).build();
     ended(
@@ -194,6 +199,9 @@ final class CommitResolver {
       TxnRecord record = records.get(i);
       CommitCommand.Finish.Result.Builder result =
           command.getFinishBuilder().addResultsBuilder().setNumber(record.getNumber());
+      if (record.getStageRevision() != 0) {
+        receipts.add(channel.tenantId(), record);
+      }
       if (record.hasRequest()) {
         result.setOutcome(
             Outcomes.encode(

@@ -76,7 +76,11 @@ final class SuspectGroups {
     return new Outcome.Refused(
         ErrorCode.UNAVAILABLE,
         "the transaction could not be prepared in group %s (%s); this attempt changed nothing, so retry"
-            .formatted(groupId, why.substring(0, Math.min(why.length(), MAX_CAUSE_CHARS))));
+            .formatted(groupId, shortened(why)));
+  }
+
+  static String shortened(String cause) {
+    return cause.substring(0, Math.min(cause.length(), MAX_CAUSE_CHARS));
   }
 
   /** Completes with true when the group responds to a probe, or with false after the wait. */

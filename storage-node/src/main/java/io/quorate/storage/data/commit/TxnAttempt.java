@@ -1,12 +1,11 @@
 package io.quorate.storage.data.commit;
 
 import io.quorate.internal.v1.CommitCommand;
-import io.quorate.internal.v1.TxnCall;
-import io.quorate.internal.v1.TxnParticipant;
+import io.quorate.internal.v1.TxnCost;
+import io.quorate.internal.v1.TxnRecord;
 import io.quorate.internal.v1.TxnReply;
 import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.op.Operation;
@@ -16,95 +15,63 @@ import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.group.Failures;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.LockQueue;
 import io.quorate.storage.data.group.LockWait;
 import io.quorate.storage.data.group.TxnResultCounts;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Takes one attempt at a transaction up to its commit point, at the leader of the home group. Until
- * it proposes the decide, nothing can commit the attempt, so any failure before that is a certain
- * abort. Its steps run one after the other, on changing threads.
- *
- * <p>An attempt never retries a failed group while it has locks in another, or while other
- * transactions wait for its slot. It aborts, and a new attempt follows when the group responds.
- * That needs a new id, because an abort can arrive late.
+ * Takes one attempt at a transaction up to its commit record, at the leader of the home group.
+ * Until it has all votes and decides, nothing can commit the attempt, so any failure before that is
+ * a certain abort. Its steps run one after the other, on changing threads.
  */
 final class TxnAttempt {
-  private static final Logger LOG = LoggerFactory.getLogger(TxnAttempt.class);
-
-  /** A participant gets this long to reply, besides its wait for locks and the slack for load. */
-  private static final long CALL_MS = 1_000;
-
-  private static final long RETRY_MS = 10;
-
   /** How long a retry waits for the outcome of an earlier attempt. */
   private static final long RECALL_MS = 2;
 
-  /** The work of any step's intent or record, which the limit on the number of attempts covers. */
-  private static final long STEP_WORK = 2L * Work.OPERATION + 3L * Work.WRITTEN_ROW;
-
   private final Group group;
   private final TxnPeers peers;
-  private final SuspectGroups suspects;
+  private final ParallelCommits parallel;
+  private final PreparePhase prepares;
+  private final Runnable deliver;
   private final TxnPlan plan;
-  private final long id;
-  private final long term;
-  private final AttemptAdmission.Slot slot;
-  private final List<TxnParticipant> prepared = new ArrayList<>();
-
-  /** The groups that may have an intent. */
-  private final Set<String> asked = new LinkedHashSet<>();
-
-  private TxnVote votes = TxnVote.getDefaultInstance();
+  private final int tenantId;
   private boolean mayBeCommitted;
-  private long work;
 
-  /** The suspect group because of which this attempt was aborted. */
-  private @Nullable String obstacle;
-
+  /**
+   * Creates an attempt.
+   *
+   * @param deliver sends the tenant's decisions to all their groups
+   */
   TxnAttempt(
       Group group,
       TxnPeers peers,
-      SuspectGroups suspects,
-      TxnPlan plan,
-      long id,
-      long term,
-      AttemptAdmission.Slot slot) {
+      ParallelCommits parallel,
+      PreparePhase prepares,
+      Runnable deliver) {
     this.group = group;
     this.peers = peers;
-    this.suspects = suspects;
-    this.plan = plan;
-    this.id = id;
-    this.term = term;
-    this.slot = slot;
+    this.parallel = parallel;
+    this.prepares = prepares;
+    this.deliver = deliver;
+    this.plan = prepares.plan();
+    this.tenantId = plan.operation().tenantId();
   }
 
-  /** What the prepares and the decide have cost, after the attempt has ended. */
-  long work() {
-    return work;
-  }
-
-  private TxnReply charged(TxnReply reply) {
-    work += Math.max(0, reply.getWork() - STEP_WORK);
-    return reply;
-  }
-
-  /** Completes with an outcome, and with the record too if this attempt is committed. */
-  CompletionStage<TxnReply> run() {
-    return prepareNext()
+  /**
+   * Completes with an outcome, and with the record too if this attempt is committed.
+   *
+   * @param hasMetLock whether an earlier attempt at the transaction has yielded
+   */
+  CompletionStage<TxnReply> run(boolean hasMetLock) {
+    return commit(!hasMetLock && prepares.expectsNoWait())
         .whenComplete(
             (reply, error) -> {
               if (!mayBeCommitted) {
-                asked.forEach(this::abort);
+                prepares.abort();
               }
             })
         .thenCompose(this::recalled)
@@ -115,42 +82,168 @@ final class TxnAttempt {
                     .count(error == null ? resultOf(reply) : resultOf(Failures.of(error).code())));
   }
 
-  /**
-   * Repeats the transaction if a suspect group has aborted this attempt, and responds in time.
-   *
-   * @param outcome of this attempt, which has ended
-   * @param next starts another attempt with the remaining milliseconds
-   */
-  CompletionStage<Outcome> orRepeated(Outcome outcome, IntFunction<CompletionStage<Outcome>> next) {
-    String groupId = obstacle;
-    if (groupId == null || !mayRetry()) {
-      return CompletableFuture.completedStage(outcome);
+  private CompletionStage<TxnReply> commit(boolean isOptimistic) {
+    if (isOptimistic && plan.mayStage() && prepares.isLight()) {
+      GroupPart part = plan.partOf(plan.home());
+      LockQueue.Ticket ticket = group.locks().enter(waitOf(LockWait.Kind.STAGE, part));
+      if (ticket.turn().toCompletableFuture().isDone()) {
+        return ticket
+            .turn()
+            .thenCompose(now -> commitInParallel(part))
+            .whenComplete((reply, error) -> ticket.leave());
+      }
+      ticket.leave();
     }
-    return suspects
-        .awaitResponse(groupId, plan.operation().tenantId(), leftMs())
+    return (isOptimistic && plan.participants().size() > 1 ? prepares.atOnce() : prepares.inOrder())
         .thenCompose(
-            hasResponded -> {
-              if (!hasResponded || !mayRetry()) {
-                return CompletableFuture.completedStage(suspects.refusal(groupId));
+            rejected ->
+                rejected.map(CompletableFuture::completedStage).orElseGet(this::decideInTurn));
+  }
+
+  /** The request id counts as a key, so that a retry waits for a stage even if both only read. */
+  private LockWait waitOf(LockWait.Kind kind, GroupPart part) {
+    KeyLocks locks = KeyLocks.of(part.operation());
+    if (part.operation() instanceof Operation.Idempotent request) {
+      locks =
+          KeyLocks.of(
+              List.of(
+                  locks,
+                  KeyLocks.ofWrite(
+                      GroupPart.keyOf(request).toBuilder()
+                          .clearFingerprint()
+                          .build()
+                          .toByteArray())));
+    }
+    return new LockWait(kind, tenantId, locks, 0);
+  }
+
+  private CompletionStage<TxnReply> commitInParallel(GroupPart part) {
+    CommitCommand stage =
+        prepares
+            .command()
+            .setPrepare(
+                prepares.prepareOf(part).setStage(plan.stage(prepares.id(), prepares.term())))
+            .build();
+    // Without a vote, a decide follows, which reports the cause if it lasts.
+    CompletionStage<TxnReply> staged =
+        group
+            .step(new Command.CommitStep(stage, part))
+            .exceptionally(error -> Outcomes.refusal(Failures.of(error).code()));
+    return prepares
+        .atOnce()
+        .thenCompose(
+            rejected ->
+                staged.thenCompose(
+                    own ->
+                        rejected
+                            .map(CompletableFuture::completedStage)
+                            .orElseGet(() -> decideStaged(own))));
+  }
+
+  private CompletionStage<TxnReply> decideStaged(TxnReply own) {
+    TxnVote all = TxnPlan.sum(prepares.votes(), own.getVote());
+    Optional<CompletionStage<TxnReply>> confirmed =
+        decision(own, all)
+            .flatMap(decision -> parallel.commit(tenantId, decision, all.getLastCommit()));
+    if (confirmed.isEmpty()) {
+      return decide(plan.homePart(prepares.votes()));
+    }
+    mayBeCommitted = true;
+    var unused = prepares.charged(own);
+    deliver.run();
+    return confirmed.get();
+  }
+
+  /**
+   * What the votes decide. It is empty for a branch that fails or is costly: a decide stores the
+   * error for retries, checks the limits, and waits for its turn.
+   */
+  private Optional<TxnRecord.Builder> decision(TxnReply own, TxnVote all) {
+    if (!own.hasVote()) {
+      return Optional.empty();
+    }
+    boolean succeeded = plan.succeeds(all);
+    TxnVote.Branch branch = succeeded ? all.getSuccess() : all.getFailure();
+    TxnCost cost = branch.getCost();
+    long work =
+        cost.getReadBytes()
+            + (long) Work.VISITED_ROW * cost.getVisitedKeys()
+            + (long) Work.WRITTEN_ROW * cost.getDeletedKeys();
+    if (branch.getError() != 0 || Math.max(work, own.getWork()) > AttemptAdmission.LIGHT_WORK) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        TxnRecord.newBuilder()
+            .setId(prepares.id())
+            .setSucceeded(succeeded)
+            .setWriters(branch.getWriters())
+            .addAllParticipants(prepares.prepared())
+            .setTimeMs(group.clock().wallMs()));
+  }
+
+  private CompletionStage<TxnReply> decideInTurn() {
+    GroupPart part = plan.homePart(prepares.votes());
+    return group
+        .locks()
+        .inTurn(
+            waitOf(LockWait.Kind.DECIDE, part), Math.max(1, prepares.leftMs()), () -> decide(part));
+  }
+
+  private CompletionStage<TxnReply> decide(GroupPart part) {
+    CommitCommand.Builder command = prepares.command();
+    command
+        .getDecideBuilder()
+        .setId(prepares.id())
+        .setTerm(prepares.term())
+        .setSharesTime(peers.routing().hasLastingUndo())
+        .setPart(part.encode())
+        .setOthers(prepares.votes())
+        .addAllParticipants(prepares.prepared());
+    return parallel
+        .decideInOrder(new Command.CommitStep(command.build(), part), prepares.leftMs())
+        .thenApply(prepares::charged)
+        .whenComplete(
+            (reply, error) ->
+                mayBeCommitted =
+                    error == null
+                        ? reply.hasRecord()
+                        : Failures.of(error).code().fate() == ErrorCode.Fate.UNKNOWN);
+  }
+
+  /** Fetches the outcome of an earlier attempt, if a group has said that there was one. */
+  private CompletionStage<TxnReply> recalled(TxnReply reply) {
+    if (!(plan.operation() instanceof Operation.Idempotent request)
+        || !(reply.getInProgress() || PreparePhase.refusalIn(reply) == ErrorCode.CROSS_SHARD_TXN)) {
+      return CompletableFuture.completedStage(reply);
+    }
+    return recall(
+        Command.CommitStep.of(prepares.command().setRecall(GroupPart.keyOf(request)).build()),
+        RECALL_MS);
+  }
+
+  private CompletionStage<TxnReply> recall(Command.CommitStep recall, long pauseMs) {
+    return group
+        .step(recall)
+        .thenCompose(
+            reply -> {
+              if (!reply.getInProgress()) {
+                return CompletableFuture.completedStage(reply);
               }
-              if (asked.contains(groupId)) {
-                // The first abort was probably lost, and an intent would block the next attempt.
-                abort(groupId);
+              if (prepares.leftMs() <= pauseMs) {
+                throw TxnCoordinator.stillApplying();
               }
-              return next.apply((int) Math.max(1, leftMs()));
+              return group
+                  .clock()
+                  .timer()
+                  .delay(pauseMs)
+                  .thenCompose(due -> recall(recall, 2 * pauseMs));
             });
   }
 
-  private boolean mayRetry() {
-    return leftMs() > RETRY_MS && group.leaderTerm() == term;
-  }
-
-  private CompletionStage<TxnReply> abortFor(String groupId) {
-    obstacle = groupId;
-    return CompletableFuture.completedStage(Outcomes.reply(suspects.refusal(groupId)));
-  }
-
-  private static TxnResultCounts.Result resultOf(TxnReply reply) {
+  private TxnResultCounts.Result resultOf(TxnReply reply) {
+    if (prepares.hasYielded()) {
+      return TxnResultCounts.Result.YIELDED;
+    }
     if (reply.hasRecord()) {
       return TxnResultCounts.Result.COMMITTED;
     }
@@ -170,188 +263,5 @@ final class TxnAttempt {
     return code.fate() == ErrorCode.Fate.UNKNOWN
         ? TxnResultCounts.Result.UNKNOWN
         : TxnResultCounts.Result.ABORTED;
-  }
-
-  private CompletionStage<TxnReply> prepareNext() {
-    List<String> participants = plan.participants();
-    if (prepared.size() == participants.size()) {
-      return decide();
-    }
-    // The first participant is called without locks elsewhere, so it may be suspect.
-    for (String later : participants.subList(Math.max(1, prepared.size()), participants.size())) {
-      if (suspects.contains(later)) {
-        return abortFor(later);
-      }
-    }
-    String groupId = participants.get(prepared.size());
-    asked.add(groupId);
-    CommitCommand.Builder command = command();
-    command
-        .getPrepareBuilder()
-        .setId(id)
-        .setHome(plan.home())
-        .setPart(plan.partOf(groupId).encode());
-    return prepare(groupId, command.build(), false)
-        .thenApply(this::charged)
-        .thenCompose(
-            reply -> {
-              if (!reply.hasVote()) {
-                return CompletableFuture.completedStage(reply);
-              }
-              TxnVote vote = reply.getVote();
-              votes = TxnPlan.sum(votes, vote);
-              prepared.add(
-                  TxnParticipant.newBuilder()
-                      .setGroupId(groupId)
-                      .setIntentRevision(vote.getIntentRevision())
-                      .setReadBytes(
-                          Math.max(
-                              vote.getSuccess().getCost().getReadBytes(),
-                              vote.getFailure().getCost().getReadBytes()))
-                      .build());
-              return prepareNext();
-            });
-  }
-
-  /**
-   * Repeats a prepare until the deadline, while its keys are locked or the first participant fails.
-   *
-   * @param waits whether it has met a lock; until then, it can share a call with other prepares
-   */
-  private CompletionStage<TxnReply> prepare(String groupId, CommitCommand command, boolean waits) {
-    // A paused leader must not use up the whole time, so a long wait for locks takes several calls.
-    int waitMs = waits ? (int) Math.max(1, Math.min(CALL_MS, leftMs())) : 0;
-    long slackMs = slot.slackMs();
-    TxnCall call =
-        TxnCall.newBuilder()
-            .setGroupId(groupId)
-            .setWaitMs(waitMs)
-            .setPatienceMs((int) Math.max(1, Math.min(leftMs(), CALL_MS / 2 + slackMs)))
-            .setCommand(command)
-            .build();
-    return peers
-        .call(call, waitMs + CALL_MS + slackMs)
-        .whenComplete(
-            (reply, error) -> {
-              if (error == null) {
-                suspects.responded(groupId);
-              }
-            })
-        .exceptionally(error -> failed(groupId, Failures.of(error)))
-        .thenCompose(
-            reply -> {
-              ErrorCode refused = refusalIn(reply);
-              if (refused == ErrorCode.UNAVAILABLE && (!prepared.isEmpty() || slot.isWanted())) {
-                return abortFor(groupId);
-              } else if (refused == ErrorCode.KEY_LOCKED && !waits) {
-                slot.blocked();
-                return prepare(groupId, command, true);
-              }
-              boolean isTransient =
-                  refused == ErrorCode.UNAVAILABLE || refused == ErrorCode.KEY_LOCKED;
-              if (isTransient && mayRetry()) {
-                slot.blocked();
-                return group
-                    .clock()
-                    .timer()
-                    .delay(RETRY_MS)
-                    .thenCompose(due -> prepare(groupId, command, refused == ErrorCode.KEY_LOCKED));
-              }
-              return CompletableFuture.completedStage(reply);
-            });
-  }
-
-  private TxnReply failed(String groupId, QuorateException error) {
-    if (error.code() == ErrorCode.INTERNAL) {
-      return Outcomes.refusal(ErrorCode.INTERNAL);
-    }
-    suspects.failed(groupId, error);
-    return Outcomes.reply(suspects.refusal(groupId));
-  }
-
-  private CompletionStage<TxnReply> decide() {
-    GroupPart part = plan.homePart(votes);
-    CommitCommand.Builder command = command();
-    command
-        .getDecideBuilder()
-        .setId(id)
-        .setTerm(term)
-        .setSharesTime(peers.routing().hasLastingUndo())
-        .setPart(part.encode())
-        .setOthers(votes)
-        .addAllParticipants(prepared);
-    LockWait request = new LockWait(LockWait.Kind.DECIDE, command.getTenantId(), KeyLocks.NONE, 0);
-    return group
-        .locks()
-        .inTurn(
-            request,
-            Math.max(1, leftMs()),
-            () -> group.step(new Command.CommitStep(command.build(), part), Math.max(1, leftMs())))
-        .thenApply(this::charged)
-        .whenComplete(
-            (reply, error) ->
-                mayBeCommitted =
-                    error == null
-                        ? reply.hasRecord()
-                        : Failures.of(error).code().fate() == ErrorCode.Fate.UNKNOWN);
-  }
-
-  /** Fetches the outcome of an earlier attempt, if a group has said that there was one. */
-  private CompletionStage<TxnReply> recalled(TxnReply reply) {
-    if (!(plan.operation() instanceof Operation.Idempotent request)
-        || !(reply.getInProgress() || refusalIn(reply) == ErrorCode.CROSS_SHARD_TXN)) {
-      return CompletableFuture.completedStage(reply);
-    }
-    return recall(
-        Command.CommitStep.of(command().setRecall(GroupPart.keyOf(request)).build()), RECALL_MS);
-  }
-
-  private CompletionStage<TxnReply> recall(Command.CommitStep recall, long pauseMs) {
-    return group
-        .step(recall)
-        .thenCompose(
-            reply -> {
-              if (!reply.getInProgress()) {
-                return CompletableFuture.completedStage(reply);
-              }
-              if (leftMs() <= pauseMs) {
-                throw TxnCoordinator.stillApplying();
-              }
-              return group
-                  .clock()
-                  .timer()
-                  .delay(pauseMs)
-                  .thenCompose(due -> recall(recall, 2 * pauseMs));
-            });
-  }
-
-  /** If the message is lost, the participant finds its intent orphaned within a second. */
-  private void abort(String groupId) {
-    CommitCommand.Builder command = command();
-    command.getResolveBuilder().addAborts(id);
-    peers
-        .call(TxnCall.newBuilder().setGroupId(groupId).setCommand(command).build(), CALL_MS)
-        .whenComplete(
-            (reply, error) -> {
-              if (error != null) {
-                LOG.debug(
-                    "abort not delivered, the participant will inquire group={}", groupId, error);
-              }
-            });
-  }
-
-  private static @Nullable ErrorCode refusalIn(TxnReply reply) {
-    return reply.getOutcomesCount() > 0
-            && Outcomes.decode(reply.getOutcomes(0)) instanceof Outcome.Refused refused
-        ? refused.code()
-        : null;
-  }
-
-  private CommitCommand.Builder command() {
-    return CommitCommand.newBuilder().setTenantId(plan.operation().tenantId());
-  }
-
-  private long leftMs() {
-    return slot.leftMs();
   }
 }

@@ -49,6 +49,7 @@ public final class TxnCoordinator implements Coordinator {
 
   private final Group group;
   private final TxnPeers peers;
+  private final ParallelCommits parallel;
   private final CommitResolver resolver;
   private final OrphanedIntents orphans;
   private final SuspectGroups suspects;
@@ -67,7 +68,8 @@ public final class TxnCoordinator implements Coordinator {
   private TxnCoordinator(Group group, TxnPeers peers) {
     this.group = group;
     this.peers = peers;
-    this.resolver = new CommitResolver(group, peers);
+    this.parallel = new ParallelCommits(group, peers, undecided::contains);
+    this.resolver = new CommitResolver(group, peers, parallel);
     this.orphans = new OrphanedIntents(group, peers);
     this.suspects = new SuspectGroups(group.clock(), peers);
     this.admission =
@@ -94,14 +96,19 @@ public final class TxnCoordinator implements Coordinator {
     Set<Integer> changed = open.recordsChangedSince(seen);
     seen = open;
     if (!changed.isEmpty()) {
-      resolver.proceed(changed);
+      proceed(changed);
     }
     orphans.watch();
   }
 
   private void proceed() {
-    resolver.proceed();
+    proceed(group.machine().transactions().committingTenants());
     orphans.watch();
+  }
+
+  private void proceed(Set<Integer> tenants) {
+    resolver.proceed(tenants);
+    tenants.forEach(parallel::proceed);
   }
 
   @Override
@@ -125,12 +132,12 @@ public final class TxnCoordinator implements Coordinator {
                       waitMs,
                       () ->
                           plan.home().equals(group.groupId())
-                              ? attempt(plan, waitMs)
+                              ? attempt(plan, waitMs, false)
                               : forward(plan, waitMs));
             });
   }
 
-  private CompletionStage<Outcome> attempt(TxnPlan plan, int waitMs) {
+  private CompletionStage<Outcome> attempt(TxnPlan plan, int waitMs, boolean hasMetLock) {
     Operation operation = plan.operation();
     AttemptAdmission.Slot slot =
         admission.enter(operation.tenantId(), estimates.of(operation), waitMs);
@@ -138,14 +145,15 @@ public final class TxnCoordinator implements Coordinator {
         .thenCompose(
             isAdmitted -> {
               if (isAdmitted) {
-                return start(plan, slot);
+                return start(plan, slot, hasMetLock);
               }
               group.txnResults().count(TxnResultCounts.Result.ABORTED);
               return CompletableFuture.completedStage(OVERLOADED);
             });
   }
 
-  private CompletionStage<Outcome> start(TxnPlan plan, AttemptAdmission.Slot slot) {
+  private CompletionStage<Outcome> start(
+      TxnPlan plan, AttemptAdmission.Slot slot, boolean hasMetLock) {
     long term = group.leaderTerm();
     if (term == 0) {
       slot.release(false);
@@ -154,10 +162,18 @@ public final class TxnCoordinator implements Coordinator {
     long id = peers.randomId();
     undecided.add(id);
     CompletableFuture<Collection<Outcome>> resolved = resolver.expect(id);
-    TxnAttempt attempt = new TxnAttempt(group, peers, suspects, plan, id, term, slot);
-    return CompletableFuture.completedStage(attempt)
-        .thenCompose(TxnAttempt::run)
-        .whenComplete((reply, error) -> undecided.remove(id))
+    int tenantId = plan.operation().tenantId();
+    PreparePhase prepares = new PreparePhase(group, peers, suspects, plan, id, term, slot);
+    TxnAttempt attempt =
+        new TxnAttempt(group, peers, parallel, prepares, () -> proceed(Set.of(tenantId)));
+    return parallel
+        .afterRecovery(tenantId, slot.leftMs())
+        .thenCompose(now -> attempt.run(hasMetLock))
+        .whenComplete(
+            (reply, error) -> {
+              undecided.remove(id);
+              parallel.proceed(tenantId);
+            })
         .thenCompose(
             reply -> {
               Outcome outcome = Outcomes.of(reply);
@@ -177,12 +193,15 @@ public final class TxnCoordinator implements Coordinator {
             (outcome, error) -> {
               resolver.forget(id);
               boolean hasCommitted = outcome instanceof Outcome.Committed;
-              if (hasCommitted || attempt.work() > estimates.of(plan.operation())) {
-                estimates.correct(plan.operation(), attempt.work());
+              if (hasCommitted || prepares.work() > estimates.of(plan.operation())) {
+                estimates.correct(plan.operation(), prepares.work());
               }
               slot.release(hasCommitted);
             })
-        .thenCompose(outcome -> attempt.orRepeated(outcome, leftMs -> attempt(plan, leftMs)));
+        .thenCompose(
+            outcome ->
+                prepares.orRepeated(
+                    outcome, leftMs -> attempt(plan, leftMs, hasMetLock || prepares.hasYielded())));
   }
 
   /** Passes a transaction on to its home group, and repeats that while it was certainly not run. */
@@ -241,7 +260,8 @@ public final class TxnCoordinator implements Coordinator {
         yield group.step(Command.CommitStep.of(command));
       }
       case INQUIRE -> inquire(command);
-      case DECIDE, FINISH, RECALL, STEP_NOT_SET ->
+      case FENCE -> group.step(Command.CommitStep.of(command));
+      case DECIDE, CONFIRM, FINISH, RECALL, STEP_NOT_SET ->
           throw QuorateException.invalid("unknown call of a transaction; upgrade this node");
     };
   }
@@ -282,7 +302,7 @@ public final class TxnCoordinator implements Coordinator {
     group
         .machine()
         .transactions()
-        .recordsOf(command.getTenantId())
+        .committing(command.getTenantId())
         .forEach(record -> ids.remove(record.getId()));
     if (ids.isEmpty()) {
       return CompletableFuture.completedStage(TxnReply.getDefaultInstance());

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.commit;
 
 import io.quorate.internal.v1.TxnCost;
+import io.quorate.internal.v1.TxnRecord;
 import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -37,6 +38,8 @@ final class TxnPlan {
   private final Operation.TransactShards whole;
   private final long epoch;
   private final String home;
+  private final List<String> participants;
+  private final boolean mayStage;
   private final SortedMap<String, BitSet> shardsByGroup = new TreeMap<>();
 
   /**
@@ -62,6 +65,12 @@ final class TxnPlan {
                 shardsByGroup
                     .computeIfAbsent(tenant.groupOf(shard).groupId(), first -> new BitSet())
                     .set(shard));
+    this.participants =
+        shardsByGroup.keySet().stream().filter(groupId -> !groupId.equals(home)).toList();
+    this.mayStage =
+        routing.hasParallelCommits()
+            && !participants.isEmpty()
+            && participants.stream().allMatch(groupId -> routing.haveSameVoters(home, groupId));
   }
 
   Operation operation() {
@@ -83,7 +92,40 @@ final class TxnPlan {
 
   /** The groups besides the home group, in the order in which they are locked. */
   List<String> participants() {
-    return shardsByGroup.keySet().stream().filter(groupId -> !groupId.equals(home)).toList();
+    return participants;
+  }
+
+  /**
+   * Whether its groups allow a parallel commit. They must have the same voters, so that a new
+   * leader of the home group finds a quorum in the others.
+   */
+  boolean mayStage() {
+    return mayStage;
+  }
+
+  /** The record that an attempt stages. */
+  TxnRecord stage(long id, long term) {
+    TxnRecord.Builder stage = TxnRecord.newBuilder().setId(id).setEpoch(epoch).setTerm(term);
+    participants.forEach(groupId -> stage.addParticipantsBuilder().setGroupId(groupId));
+    if (operation instanceof Operation.Idempotent request) {
+      stage.setRequest(GroupPart.keyOf(request));
+    }
+    return stage.build();
+  }
+
+  /** Whether the comparisons hold, given the sum of all groups' votes. */
+  boolean succeeds(TxnVote all) {
+    if (all.getComparisonFailed()) {
+      return false;
+    }
+    Iterator<Long> sums = all.getSumsList().iterator();
+    for (Compare compare : whole.txn().compares()) {
+      if (TxnShards.of(compare, whole.shardCount()) == TxnShards.ALL
+          && !((Compare.OfKeys) compare).holdsFor(sums.next())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   GroupPart partOf(String groupId) {

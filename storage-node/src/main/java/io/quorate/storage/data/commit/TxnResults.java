@@ -19,12 +19,11 @@ final class TxnResults {
 
   private TxnResults() {}
 
-  /**
-   * The outcome of the whole transaction; OUTCOME_UNKNOWN if a participant no longer has its
-   * results.
-   */
+  /** The outcome of the whole transaction; OUTCOME_UNKNOWN if a group no longer has its results. */
   static Outcome merge(TxnRecord record, Outcome ofHome, Collection<Outcome> ofParticipants) {
-    Outcome.Committed home = (Outcome.Committed) ofHome;
+    if (!(ofHome instanceof Outcome.Committed home)) {
+      return new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
+    }
     List<StepResult> results = new ArrayList<>(home.results());
     List<Long> revisions =
         new ArrayList<>(results.stream().map(result -> revisionOf(result, home)).toList());
@@ -42,7 +41,7 @@ final class TxnResults {
       results.set(range.getStep(), limited((StepResult.Rows) results.get(range.getStep()), range));
     }
     long revision =
-        revisions.stream().filter(written -> written != 0).findFirst().orElse(record.getNumber());
+        revisions.stream().filter(written -> written != 0).findFirst().orElse(home.revision());
     return new Outcome.Committed(
         record.getSucceeded(), revision, results, record.getNumber(), revisions);
   }

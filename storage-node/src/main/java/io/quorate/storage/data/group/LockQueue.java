@@ -217,7 +217,7 @@ public final class LockQueue {
     int tenantId = ticket.request.tenantId();
     OpenTransactions.Intent intent = open.blocker(tenantId, ticket.request.locks());
     if (intent != null) {
-      ticket.isStillBlocked = later -> later.intent(tenantId, intent.id()) != null;
+      ticket.isStillBlocked = later -> intent.equals(later.intent(tenantId, intent.id()));
     }
     return intent != null;
   }

@@ -32,8 +32,16 @@ public record LockWait(
     /** Locks keys. It waits for intents on them, and for earlier requests that need them. */
     PREPARE,
 
-    /** Commits a transaction at its home group. It waits for earlier pauses and drains. */
+    /**
+     * Commits a transaction at its home group. It waits for earlier pauses and drains, and for
+     * stages of its keys.
+     */
     DECIDE,
+    /**
+     * Locks keys at the home group, and lasts until the attempt is decided. It is both a prepare
+     * and a decide.
+     */
+    STAGE,
 
     /**
      * Waits until no transaction is applied in only some groups, and lets none commit meanwhile.
@@ -68,12 +76,27 @@ public record LockWait(
   /** Whether it waits for an earlier request of the same tenant, or of all tenants. */
   boolean waitsFor(LockWait earlier) {
     return switch (kind) {
-      case ACCESS -> earlier.kind == Kind.PREPARE && locks.conflictsWith(earlier.locks);
+      case ACCESS -> earlier.takesLocks() && locks.conflictsWith(earlier.locks);
       case PREPARE -> earlier.kind == Kind.DRAIN || locks.conflictsWith(earlier.locks);
-      case DECIDE -> earlier.kind == Kind.PAUSE || earlier.kind == Kind.DRAIN;
-      case PAUSE -> earlier.kind == Kind.DECIDE;
-      case DRAIN -> earlier.kind == Kind.PREPARE || earlier.kind == Kind.DECIDE;
+      case DECIDE ->
+          earlier.stopsCommits()
+              || (earlier.kind == Kind.STAGE && locks.conflictsWith(earlier.locks));
+      case STAGE -> earlier.stopsCommits() || locks.conflictsWith(earlier.locks);
+      case PAUSE -> earlier.commits();
+      case DRAIN -> earlier.takesLocks() || earlier.commits();
       case COORDINATE -> false;
     };
+  }
+
+  private boolean takesLocks() {
+    return kind == Kind.PREPARE || kind == Kind.STAGE;
+  }
+
+  private boolean commits() {
+    return kind == Kind.DECIDE || kind == Kind.STAGE;
+  }
+
+  private boolean stopsCommits() {
+    return kind == Kind.PAUSE || kind == Kind.DRAIN;
   }
 }

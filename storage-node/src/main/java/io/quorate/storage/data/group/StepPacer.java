@@ -35,7 +35,7 @@ final class StepPacer {
   /** Well within the timeout of any call between groups. */
   private static final long DEFAULT_PATIENCE_MS = 500;
 
-  /** A cut waits for decides, and the commits of all tenants wait for the cut. */
+  /** A cut waits for decides and stages, and the commits of all tenants wait for the cut. */
   private static final long DECIDE_PATIENCE_MS = 100;
 
   private static final int MAX_REMEMBERED = 4_096;
@@ -84,7 +84,7 @@ final class StepPacer {
     long estimate = Math.max(work.estimates().of(part), workOfKeys(part));
     work.contention().saw(part.tenantId(), estimate, clock.nanoTime());
     CompletionStage<Optional<WorkGate.Permit>> granted =
-        step.step().hasDecide()
+        step.step().hasDecide() || step.step().getPrepare().hasStage()
             ? urgentPermit(part.tenantId(), estimate, DECIDE_PATIENCE_MS).thenApply(Optional::of)
             : permit(part.tenantId(), estimate, patienceMs);
     return granted
@@ -99,7 +99,7 @@ final class StepPacer {
               if (reply.hasVote() || reply.hasRecord() || reply.getWork() > estimate) {
                 work.estimates().correct(part, reply.getWork());
               }
-              if (reply.hasVote()) {
+              if (reply.hasVote() && !step.step().getPrepare().hasStage()) {
                 remember(step.step().getPrepare().getId(), part, reply);
               }
               return reply;

@@ -14,6 +14,8 @@ public final class TxnResultCounts {
     COMMITTED,
     /** A retry got the outcome of an earlier attempt. */
     REPEATED,
+    /** It asked all groups at once and met a lock, so the next attempt asks them in order. */
+    YIELDED,
     /** It waited for locks until its deadline. */
     LOCKED,
     /** It certainly changed nothing, for another reason. */

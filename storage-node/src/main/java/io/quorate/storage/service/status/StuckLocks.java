@@ -43,7 +43,7 @@ final class StuckLocks {
 
   private static Stream<String> stuckHomes(List<Intent> intents, long nowMs) {
     return intents.stream()
-        .filter(intent -> nowMs - intent.stampMs() > STUCK_MS)
+        .filter(intent -> intent.hasLocks() && nowMs - intent.stampMs() > STUCK_MS)
         .map(Intent::home)
         .distinct();
   }
@@ -57,7 +57,7 @@ final class StuckLocks {
         "locks_stuck",
         "keys of tenant %s in %s have been locked for more than %s by transactions that its home group %s has not finished"
             .formatted(tenant, groupId, TimeSpan.words(STUCK_MS), home),
-        "Give %s a leader that can reach the leader of %s, or recover %1$s if it has lost its quorum. The locks then end by themselves; no command breaks them."
-            .formatted(home, groupId));
+        "Give %s a leader that can reach the leaders of the tenant's other groups, or recover the group that has lost its quorum. The locks then end by themselves; no command breaks them."
+            .formatted(home));
   }
 }

@@ -153,6 +153,65 @@ class IntentTest {
             "00000000000d00000007 010302");
   }
 
+  /** Leaves a receipt, a stage of the current term, and a fence; and returns the receipt. */
+  private TxnRecord commitInParallel() {
+    TxnRecord decision =
+        TxnRecord.newBuilder()
+            .setId(1)
+            .setNumber(9)
+            .setSucceeded(true)
+            .setTerm(4)
+            .setStageRevision(8)
+            .build();
+    CommitCommand.Builder command = CommitCommand.newBuilder();
+    command
+        .getResolveBuilder()
+        .addCommits(
+            Command.CommitStep.commitOf(decision)
+                .setIntentRevision(
+                    prepare(1, new TxnStep.Put(KEY, bytes("v"))).getVote().getIntentRevision())
+                .setUnconfirmed(decision));
+    step(command);
+    command
+        .getPrepareBuilder()
+        .setId(3)
+        .setHome("g1")
+        .setPart(part(new TxnStep.Delete(KEY)))
+        .getStageBuilder()
+        .setId(3)
+        .setTerm(1);
+    step(command);
+    step(command.setFence(300));
+    return decision;
+  }
+
+  @Test
+  void theBytesOfReceiptsStagesAndFencesAreFixed() {
+    commitInParallel();
+
+    assertThat(rows())
+        .containsExactly(
+            "00000000000b000000070000000000000001 010a0d0901000000000000001202673918e80722110901000000000000001009200158046008",
+            "00000000000b000000070000000000000003 010a2f090300000000000000120267311a130a0e0c07000101000102047b617d6b00120103220b090300000000000000580118e807",
+            "00000000001100000007 01ac02");
+  }
+
+  @Test
+  void receiptsAndStagesSurviveARestartButNotTheirTenant() {
+    TxnRecord receipt = commitInParallel();
+    fixture.restartTrusted();
+
+    assertThat(step(CommitCommand.newBuilder().setFence(1)).getRecordsList())
+        .containsExactly(receipt);
+    assertThat(fixture.machine().transactions().stagesInDoubt(TENANT, 2))
+        .map(TxnRecord::getId)
+        .containsExactly(3L);
+    assertThat(put(Lifetime.FOREVER)).isEqualTo(LOCKED);
+    fixture.apply(new Command.RemoveTenant(TENANT, 100));
+    assertThat(rows()).isEmpty();
+    assertThat(fixture.machine().transactions().committingTenants()).isEmpty();
+  }
+
   @Test
   void locksPinsAndRecordsSurviveARestart() {
     fixture.apply(new Operation.GrantLease(TENANT, 0, 1, LEASE, 1_000));

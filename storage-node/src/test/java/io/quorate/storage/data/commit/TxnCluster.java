@@ -45,6 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -70,6 +71,10 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
   /** The calls whose replies are lost. */
   volatile Predicate<TxnCall> losesReply = call -> false;
 
+  /** A call arrives when its future completes. */
+  volatile Function<TxnCall, CompletionStage<?>> delays =
+      call -> CompletableFuture.completedStage(call);
+
   /** That of the next writes. */
   volatile WriteContext context = WriteContext.NONE;
 
@@ -82,9 +87,14 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
   private final CatalogView view;
   private volatile RoutingTable routing;
 
+  /** At a format level without parallel commits, so that each transaction takes a decide. */
   public TxnCluster(Path directory) {
+    this(directory, FormatLevel.TRANSACTIONS);
+  }
+
+  public TxnCluster(Path directory, FormatLevel level) {
     CatalogView.Builder catalog = CatalogView.newBuilder().setRevision(1).setEpoch(1);
-    catalog.getClusterBuilder().setFormatLevel(FormatLevel.TRANSACTIONS.number());
+    catalog.getClusterBuilder().setFormatLevel(level.number());
     for (String groupId : GROUPS) {
       catalog.addGroupsBuilder().setGroupId(groupId).addReplicas("n1");
       groups.put(groupId, open(groupId, directory.resolve(groupId)));
@@ -268,6 +278,16 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
     loses = loses.or(call -> call.getGroupId().equals(groupId));
   }
 
+  /** Gives a group a further member in the catalog. */
+  void addMember(String groupId, boolean votes) {
+    CatalogView.Builder changed = view.toBuilder();
+    changed
+        .getGroupsBuilder(GROUPS.indexOf(groupId))
+        .addReplicas("n2")
+        .addAllLearners(votes ? List.of() : List.of("n2"));
+    routing = RoutingTable.of(changed.build());
+  }
+
   public void heal() {
     loses = call -> false;
     losesReply = call -> false;
@@ -287,8 +307,9 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
     if (loses.test(call)) {
       return CompletableFuture.failedStage(ErrorCode.NODE_UNREACHABLE.error("the call was lost"));
     }
-    return CompletableFuture.completedStage(call)
-        .thenCompose(group(call.getGroupId()).coordinator()::serve)
+    return delays
+        .apply(call)
+        .thenCompose(due -> group(call.getGroupId()).coordinator().serve(call))
         .thenApply(
             reply -> {
               if (losesReply.test(call)) {

@@ -1,5 +1,10 @@
 package io.quorate.storage.data.raft;
 
+import com.alipay.sofa.jraft.Status;
+import io.quorate.storage.data.raft.RaftReplica.Proposal;
+import io.quorate.storage.data.raft.RaftReplica.ReadCallback;
+import io.quorate.storage.data.raft.RaftReplica.Rejection;
+import io.quorate.storage.data.raft.RaftReplica.Replay;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +44,9 @@ public final class LocalReplica implements FakeReplica {
   public volatile @Nullable String leaderId = "n1";
   private volatile @Nullable Throwable error;
   private volatile long term;
+
+  /** The term of the entries that are applied next. It does not follow the elections. */
+  public volatile long entryTerm = 1;
 
   /** Replays what the log has beyond the state machine's position, as after a restart. */
   private final String groupId;
@@ -231,7 +239,7 @@ public final class LocalReplica implements FakeReplica {
 
     @Override
     public long term() {
-      return 1;
+      return entryTerm;
     }
 
     @Override

@@ -135,7 +135,7 @@ public record KeyLocks(KeyRanges all, KeyRanges exclusive) {
         : null;
   }
 
-  static KeyLocks ofWrite(byte[] key) {
+  public static KeyLocks ofWrite(byte[] key) {
     return writing(List.of(one(key)));
   }
 

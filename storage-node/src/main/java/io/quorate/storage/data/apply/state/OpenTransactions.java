@@ -8,32 +8,39 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The transactions over several groups that are unfinished in this group: the intents that it holds
- * as a participant, and the commit records that it holds as a tenant's home group. Immutable; a
- * change yields a new instance, which shares all that is unchanged. The methods that return a list
- * or a map build it.
+ * as a participant, and the commit records and stages that it holds as a tenant's home group.
+ * Immutable; a change yields a new instance, which shares all that is unchanged. The methods that
+ * return a list or a map build it.
  */
 public final class OpenTransactions {
   public static final OpenTransactions NONE =
-      new OpenTransactions(LongTrie.empty(), LongTrie.empty(), 0);
+      new OpenTransactions(LongTrie.empty(), LongTrie.empty(), LongTrie.empty(), 0);
 
   // By tenant; no index is empty.
   private final LongTrie<IntentIndex> intents;
   private final LongTrie<CommitRecordIndex> records;
+  private final LongTrie<CommitRecordIndex> stages;
   private final long bytes;
 
   private OpenTransactions(
-      LongTrie<IntentIndex> intents, LongTrie<CommitRecordIndex> records, long bytes) {
+      LongTrie<IntentIndex> intents,
+      LongTrie<CommitRecordIndex> records,
+      LongTrie<CommitRecordIndex> stages,
+      long bytes) {
     this.intents = intents;
     this.records = records;
+    this.stages = stages;
     this.bytes = bytes;
   }
 
   /**
-   * A prepared part without its steps, which stay in the store.
+   * A prepared part without its steps, which stay in the store. A receipt is an intent without
+   * locks.
    *
    * @param epoch of the routes that named the home group
    * @param leases that must not end before it is resolved
@@ -48,7 +55,11 @@ public final class OpenTransactions {
       KeyLocks locks,
       List<Long> leases,
       long stampMs,
-      int bytes) {}
+      int bytes) {
+    public boolean hasLocks() {
+      return !locks.all().ranges().isEmpty();
+    }
+  }
 
   /** By tenant; no list is empty. */
   public Map<Integer, List<Intent>> intents() {
@@ -72,6 +83,46 @@ public final class OpenTransactions {
   private CommitRecordIndex recordIndex(int tenantId) {
     CommitRecordIndex index = records.get(tenantId);
     return index == null ? CommitRecordIndex.empty(tenantId) : index;
+  }
+
+  private CommitRecordIndex stageIndex(int tenantId) {
+    CommitRecordIndex index = stages.get(tenantId);
+    return index == null ? CommitRecordIndex.empty(tenantId) : index;
+  }
+
+  /** The oldest first. Each has an intent, whose revision is its number. */
+  public List<TxnRecord> stagesOf(int tenantId) {
+    return stageIndex(tenantId).byNumber().values();
+  }
+
+  public @Nullable TxnRecord stage(int tenantId, long id) {
+    Intent intent = intent(tenantId, id);
+    return intent == null ? null : stageIndex(tenantId).byNumber().get(intent.revision());
+  }
+
+  /** The stages of other terms. Only their participants know whether they are committed. */
+  public List<TxnRecord> stagesInDoubt(int tenantId, long term) {
+    return stages.get(tenantId) == null
+        ? List.of()
+        : stagesOf(tenantId).stream().filter(stage -> stage.getTerm() != term).toList();
+  }
+
+  /** Whether a stage has a request's id, whatever its fingerprint. */
+  public boolean isStaged(int tenantId, TxnRequestKey request) {
+    return stageIndex(tenantId).withIdOf(request) != null;
+  }
+
+  /** The records, and then the stages: all transactions that some participant may have applied. */
+  public Stream<TxnRecord> committing(int tenantId) {
+    return Stream.concat(recordsOf(tenantId).stream(), stagesOf(tenantId).stream());
+  }
+
+  /** The tenants that have a record or a stage. */
+  public Set<Integer> committingTenants() {
+    Set<Integer> tenants = new TreeSet<>();
+    records.values().forEach(index -> tenants.add(index.tenantId()));
+    stages.values().forEach(index -> tenants.add(index.tenantId()));
+    return tenants;
   }
 
   public List<Intent> intentsOf(int tenantId) {
@@ -115,16 +166,18 @@ public final class OpenTransactions {
         || records.get(tenantId) != before.records.get(tenantId);
   }
 
-  /** The tenants whose records may differ from those of an earlier state. */
+  /** The tenants whose records or stages may differ from those of an earlier state. */
   @SuppressWarnings("ReferenceEquality") // Each change yields a new instance.
   public Set<Integer> recordsChangedSince(OpenTransactions before) {
-    if (records == before.records) {
+    if (records == before.records && stages == before.stages) {
       return Set.of();
     }
-    Set<Integer> tenants = new TreeSet<>();
-    records.values().forEach(index -> tenants.add(index.tenantId()));
-    before.records.values().forEach(index -> tenants.add(index.tenantId()));
-    tenants.removeIf(tenantId -> records.get(tenantId) == before.records.get(tenantId));
+    Set<Integer> tenants = committingTenants();
+    tenants.addAll(before.committingTenants());
+    tenants.removeIf(
+        tenantId ->
+            records.get(tenantId) == before.records.get(tenantId)
+                && stages.get(tenantId) == before.stages.get(tenantId));
     return tenants;
   }
 
@@ -142,16 +195,15 @@ public final class OpenTransactions {
   }
 
   /**
-   * By tenant, the oldest committed transaction that may be applied in only some groups of a cut.
-   * One that has a group outside the cut does not count, because its tenant can't use the cut
-   * anyway.
+   * By tenant, the oldest transaction that may be applied in only some groups of a cut. One that
+   * has a group outside the cut does not count, because its tenant can't use the cut anyway.
    *
    * @param tenantId 0 for all tenants
    */
   public Map<Integer, TxnRecord> oldestRecordsWithin(int tenantId, List<String> groups) {
     Map<Integer, TxnRecord> oldest = new TreeMap<>();
-    for (int candidate : tenantId == 0 ? records().keySet() : Set.of(tenantId)) {
-      recordsOf(candidate).stream()
+    for (int candidate : tenantId == 0 ? committingTenants() : Set.of(tenantId)) {
+      committing(candidate)
           .filter(
               record ->
                   record.getParticipantsList().stream()
@@ -198,9 +250,16 @@ public final class OpenTransactions {
     return with(intentIndex(tenantId).changed(intent, true), intent.bytes());
   }
 
-  /** Removes an intent that is present. */
+  /** Marks an intent that is present as a stage. */
+  public OpenTransactions withStage(int tenantId, TxnRecord stage) {
+    return withStages(stageIndex(tenantId).changed(stage, true));
+  }
+
+  /** Removes an intent that is present, with its stage. */
   public OpenTransactions withoutIntent(int tenantId, Intent intent) {
-    return with(intentIndex(tenantId).changed(intent, false), -intent.bytes());
+    TxnRecord stage = stages.isEmpty() ? null : stage(tenantId, intent.id());
+    OpenTransactions rest = with(intentIndex(tenantId).changed(intent, false), -intent.bytes());
+    return stage == null ? rest : rest.withStages(stageIndex(tenantId).changed(stage, false));
   }
 
   /** Adds a record that is absent. */
@@ -217,6 +276,7 @@ public final class OpenTransactions {
     return new OpenTransactions(
         intents.with(index.tenantId(), index.count() == 0 ? null : index),
         records,
+        stages,
         bytes + addedBytes);
   }
 
@@ -224,6 +284,12 @@ public final class OpenTransactions {
     return new OpenTransactions(
         intents,
         records.with(index.tenantId(), index.count() == 0 ? null : index),
+        stages,
         bytes + addedBytes);
+  }
+
+  private OpenTransactions withStages(CommitRecordIndex index) {
+    return new OpenTransactions(
+        intents, records, stages.with(index.tenantId(), index.count() == 0 ? null : index), bytes);
   }
 }

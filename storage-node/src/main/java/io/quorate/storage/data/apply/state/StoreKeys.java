@@ -25,8 +25,8 @@ import java.util.function.Consumer;
  * io.quorate.storage.data.mvcc.CompactRevisions} of tenants, shard 8 their {@link TenantRevision},
  * shard 9 their {@link MoveState}, shard 10 the leases that a move has staged, shard 11 the intents
  * of transactions over several groups, shard 12 their commit records, shard 13 each tenant's {@link
- * LastCommit}, shard 14 the {@link AuthorNames}, shard 15 the {@link ErasureState}, and shard 16
- * the purges that wait for an erasure.
+ * LastCommit}, shard 14 the {@link AuthorNames}, shard 15 the {@link ErasureState}, shard 16 the
+ * purges that wait for an erasure, and shard 17 the fences of parallel commits.
  *
  * <p>Each shard of a tenant has a twin, whose number has the highest bit set. It holds the shard's
  * {@link KeptRow kept versions}.
@@ -51,6 +51,7 @@ public final class StoreKeys {
   static final int AUTHORS = 14;
   static final int ERASURE = 15;
   public static final int PURGES = 16;
+  public static final int FENCES = 17;
 
   /** Marks the shard of a kept version. */
   private static final int KEPT = 0x8000;
@@ -176,7 +177,7 @@ public final class StoreKeys {
   }
 
   /** The tenant of an internal record whose key begins as {@link #ownOfTenant} does. */
-  static int subjectOf(byte[] storeKey) {
+  public static int subjectOf(byte[] storeKey) {
     return (int) INT.get(storeKey, PREFIX_BYTES);
   }
 

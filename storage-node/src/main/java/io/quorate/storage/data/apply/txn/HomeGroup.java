@@ -14,9 +14,12 @@ import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.LastCommit;
+import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.write.DeduplicationTable;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.GroupPart;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,16 +27,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the steps of the group that decides a tenant's transactions over several groups. It is
- * the last group that a transaction visits, so it applies its own part at the commit point, without
- * an intent. On the apply thread.
+ * Applies the steps of the group that decides a tenant's transactions over several groups. A decide
+ * applies this group's part at the commit point, without an intent. A parallel commit stages the
+ * part, and confirms it later. On the apply thread.
  */
 record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
   private static final int MAX_RECORDS = 512;
 
   /** Chooses the branch and commits, unless a step fails or an earlier attempt has an outcome. */
   TxnReply decide(CommitCommand.Decide decide, GroupPart part) {
-    TxnReply refused = refusal(decide, part);
+    if (decide.getTerm() == applier.term() && unstage(decide.getId())) {
+      own().resumeExpiry();
+    }
+    TxnReply refused = refusal(decide.getTerm(), part);
     if (refused != null) {
       return refused;
     }
@@ -63,12 +69,15 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
       applier.table().committed(tenantId, new LastCommit(number, writers, number));
     }
     TxnRecord record =
-        record(decide, part, committed)
+        withResults(TxnRecord.newBuilder().setSucceeded(committed.succeeded()), part, committed)
+            .setId(decide.getId())
+            .setEpoch(part.operation().epoch())
+            .addAllParticipants(decide.getParticipantsList())
             .setNumber(number)
             .setWriters(writers)
             .setTimeMs(decide.getSharesTime() ? applier.wallMs() : 0)
             .build();
-    applier.table().add(tenantId, record);
+    applier.table().add(tenantId, record, number);
     if (decide.getParticipantsCount() == 0 && record.hasRequest()) {
       // A move has brought all keys here since the request was routed, so no participant marks it.
       TxnRequestKey request = record.getRequest();
@@ -79,9 +88,67 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
     return Outcomes.reply(outcome).toBuilder().setRecord(record).build();
   }
 
-  private @Nullable TxnReply refusal(CommitCommand.Decide decide, GroupPart part) {
-    if (decide.getTerm() != applier.term()) {
+  /**
+   * Prepares this group's part, after all checks of a decide, because a confirm can't be rejected.
+   */
+  TxnReply stage(CommitCommand.Prepare prepare, GroupPart part) {
+    TxnReply refused = refusal(prepare.getStage().getTerm(), part);
+    return refused != null ? refused : own().prepare(prepare, part);
+  }
+
+  /** Turns stages into commit records, or discards them. */
+  TxnReply confirm(CommitCommand.Confirm confirm) {
+    Set<Long> named = new HashSet<>(confirm.getAbortsList());
+    confirm.getCommitsList().forEach(decision -> named.add(decision.getId()));
+    if (!applier.open().stagesInDoubt(tenantId, applier.term()).stream()
+        .allMatch(stage -> named.contains(stage.getId()))) {
+      // One that it leaves out may be committed with a lower number.
+      return TxnReply.getDefaultInstance();
+    }
+    long before = applier.revision();
+    TxnReply.Builder reply = TxnReply.newBuilder();
+    confirm.getCommitsList().forEach(decision -> commit(decision, reply));
+    confirm.getAbortsList().forEach(this::unstage);
+    if (applier.revision() != before) {
+      own().resumeExpiry();
+    }
+    return reply.build();
+  }
+
+  private void commit(TxnRecord decision, TxnReply.Builder reply) {
+    OpenTransactions.Intent intent = applier.open().intent(tenantId, decision.getId());
+    if (intent == null || intent.revision() != decision.getStageRevision()) {
+      return;
+    }
+    GroupPart part = applier.table().partOf(tenantId, intent);
+    // The numbers of later decides follow the revision, so that must reach this number.
+    applier.advanceTo(Math.max(applier.revision(), decision.getNumber() - 1));
+    own().release(intent);
+    Outcome outcome = own().write(Command.CommitStep.commitOf(decision).build(), part);
+    TxnRecord record = withResults(decision.toBuilder().clearTerm(), part, outcome).build();
+    applier.table().add(tenantId, record, applier.revision());
+    reply.addRecords(record).addOutcomes(Outcomes.encode(outcome));
+  }
+
+  /** Discards an attempt's stage, and returns whether it had one. */
+  private boolean unstage(long id) {
+    if (applier.open().stage(tenantId, id) == null) {
+      return false;
+    }
+    own().release(Objects.requireNonNull(applier.open().intent(tenantId, id)));
+    return true;
+  }
+
+  private Participant own() {
+    return new Participant(applier, ownership, tenantId);
+  }
+
+  private @Nullable TxnReply refusal(long term, GroupPart part) {
+    if (term != applier.term()) {
       // A leader in between may have told a participant that this attempt is aborted.
+      return Outcomes.refusal(ErrorCode.UNAVAILABLE);
+    } else if (!applier.open().stagesInDoubt(tenantId, term).isEmpty()) {
+      // Those may be committed, and must then get their place in the order first.
       return Outcomes.refusal(ErrorCode.UNAVAILABLE);
     } else if (!ownership.ownsAll(tenantId, part.shards(), part.operation().epoch())) {
       return Outcomes.refusal(ErrorCode.STALE_EPOCH);
@@ -93,6 +160,10 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
     if (earlier != null) {
       return earlier;
     }
+    if (part.operation() instanceof Operation.Idempotent request
+        && applier.open().isStaged(tenantId, GroupPart.keyOf(request))) {
+      return Outcomes.refusal(ErrorCode.KEY_LOCKED);
+    }
     if (applier.open().hasIntents(tenantId)
         && applier.open().blocks(tenantId, KeyLocks.of(part.operation()))) {
       return Outcomes.refusal(ErrorCode.KEY_LOCKED);
@@ -102,15 +173,10 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
         : Outcomes.refusal(ErrorCode.OVERLOADED);
   }
 
-  private static TxnRecord.Builder record(
-      CommitCommand.Decide decide, GroupPart part, Outcome.Committed committed) {
-    TxnRecord.Builder record =
-        TxnRecord.newBuilder()
-            .setId(decide.getId())
-            .setEpoch(part.operation().epoch())
-            .setSucceeded(committed.succeeded())
-            .addAllParticipants(decide.getParticipantsList());
-    List<TxnStep> steps = part.plain().txn().branch(committed.succeeded());
+  /** Adds what is needed to merge the results of all groups. */
+  private static TxnRecord.Builder withResults(
+      TxnRecord.Builder record, GroupPart part, Outcome outcome) {
+    List<TxnStep> steps = part.plain().txn().branch(record.getSucceeded());
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i) instanceof TxnStep.Range range) {
         record
@@ -121,7 +187,7 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
       }
     }
     return part.operation() instanceof Operation.Idempotent request
-        ? record.setRequest(GroupPart.keyOf(request)).setOutcome(Outcomes.encode(committed))
+        ? record.setRequest(GroupPart.keyOf(request)).setOutcome(Outcomes.encode(outcome))
         : record;
   }
 
@@ -129,6 +195,8 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
   TxnReply recall(TxnRequestKey request) {
     if (ownership.since(tenantId, TenantRoute.HOME_SHARD) == 0) {
       return Outcomes.refusal(ErrorCode.STALE_EPOCH);
+    } else if (applier.open().isStaged(tenantId, request)) {
+      return TxnReply.newBuilder().setInProgress(true).build();
     }
     return Objects.requireNonNullElse(
         earlierAttempt(request), Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN));
@@ -178,7 +246,7 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
 
   TxnReply inquire(CommitCommand.Inquire inquire) {
     Set<Long> withoutRecord = new TreeSet<>(inquire.getIdsList());
-    applier.open().recordsOf(tenantId).forEach(record -> withoutRecord.remove(record.getId()));
+    applier.open().committing(tenantId).forEach(record -> withoutRecord.remove(record.getId()));
     return TxnReply.newBuilder().addAllAborted(withoutRecord).build();
   }
 

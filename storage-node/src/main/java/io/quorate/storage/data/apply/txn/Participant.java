@@ -22,8 +22,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the steps of a group that takes part in a transaction, and is not its home group. On the
- * apply thread.
+ * Applies the steps of a group that takes part in a transaction, and is not its home group. The
+ * home group uses it for the intent of a stage. On the apply thread.
  */
 record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
   private static final int MAX_INTENTS = 512;
@@ -100,26 +100,49 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
         : new Outcome.Refused(ErrorCode.OVERLOADED);
   }
 
-  /** Applies or discards intents, each at a revision of its own. */
+  /**
+   * Applies or discards intents, each at a revision of its own. The commits end at a fenced one.
+   */
   TxnReply resolve(CommitCommand.Resolve resolve) {
     long before = applier.revision();
     TxnReply.Builder reply = TxnReply.newBuilder();
-    resolve.getCommitsList().forEach(commit -> reply.addOutcomes(Outcomes.encode(commit(commit))));
+    for (CommitCommand.Resolve.Commit commit : resolve.getCommitsList()) {
+      if (commit.hasUnconfirmed()
+          && commit.getUnconfirmed().getStageRevision() <= applier.table().fence(tenantId)) {
+        break;
+      }
+      reply.addOutcomes(Outcomes.encode(commit(commit)));
+    }
     for (long id : resolve.getAbortsList()) {
       Intent intent = applier.open().intent(tenantId, id);
       if (intent != null) {
         release(intent);
       }
     }
-    if (applier.revision() != before && !ownership.move(tenantId).isPaused()) {
-      // The keys whose expiry met a lock are due again.
-      var unusedCount =
-          applier.writer().expirations().unpark(tenantId, Integer.MAX_VALUE, applier.revision());
+    if (applier.revision() != before) {
+      resumeExpiry();
     }
     return reply.build();
   }
 
-  private void release(Intent intent) {
+  /** Makes the keys whose expiry met a lock due again. */
+  void resumeExpiry() {
+    if (!ownership.move(tenantId).isPaused()) {
+      var unusedCount =
+          applier.writer().expirations().unpark(tenantId, Integer.MAX_VALUE, applier.revision());
+    }
+  }
+
+  /** Tells a new leader of the home group which stages are applied, and keeps that true. */
+  TxnReply fence(long stageRevision) {
+    if (stageRevision > applier.table().fence(tenantId)) {
+      applier.advanceTo(applier.revision() + 1);
+      applier.table().setFence(tenantId, stageRevision, applier.revision());
+    }
+    return TxnReply.newBuilder().addAllRecords(applier.table().receiptsOf(tenantId)).build();
+  }
+
+  void release(Intent intent) {
     applier.advanceTo(applier.revision() + 1);
     applier.table().remove(tenantId, intent, applier.revision());
   }
@@ -134,7 +157,14 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
           new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN));
     }
     GroupPart part = applier.table().partOf(tenantId, intent);
-    release(intent);
+    if (commit.hasUnconfirmed()) {
+      applier.advanceTo(applier.revision() + 1);
+      applier
+          .table()
+          .replaceByReceipt(tenantId, intent, commit.getUnconfirmed(), applier.revision());
+    } else {
+      release(intent);
+    }
     Outcome outcome = write(commit, part);
     if (part.operation() instanceof Operation.Idempotent request) {
       applier.requests().add(tenantId, ofResults, 0, outcome);
@@ -151,7 +181,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
    * Runs the committed branch. Its locks and pins ensure that it does what was voted, unless a
    * recovery has since taken shards or leases away. The part is lost then, but no replica stops.
    */
-  private Outcome write(CommitCommand.Resolve.Commit commit, GroupPart part) {
+  Outcome write(CommitCommand.Resolve.Commit commit, GroupPart part) {
     long revision = applier.revision();
     if (!ownership.hasAll(tenantId, part.shards())) {
       return drop(commit, "the group no longer has its shards");

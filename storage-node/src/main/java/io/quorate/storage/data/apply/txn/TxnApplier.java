@@ -114,9 +114,13 @@ public final class TxnApplier {
     HomeGroup home = new HomeGroup(this, ownership, step.getTenantId());
     return switch (step.getStepCase()) {
       case PREPARE ->
-          participant.prepare(step.getPrepare(), Objects.requireNonNull(command.part()));
+          step.getPrepare().hasStage()
+              ? home.stage(step.getPrepare(), Objects.requireNonNull(command.part()))
+              : participant.prepare(step.getPrepare(), Objects.requireNonNull(command.part()));
       case RESOLVE -> participant.resolve(step.getResolve());
       case DECIDE -> home.decide(step.getDecide(), Objects.requireNonNull(command.part()));
+      case CONFIRM -> home.confirm(step.getConfirm());
+      case FENCE -> participant.fence(step.getFence());
       case FINISH -> home.finish(step.getFinish());
       case INQUIRE -> home.inquire(step.getInquire());
       case RECALL -> home.recall(step.getRecall());

@@ -23,7 +23,7 @@ record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
 
   boolean holds(Compare compare) throws StepRejected {
     if (compare instanceof Compare.OfKeys keys) {
-      return keys.relation().holds(Long.compare(sum(keys), keys.number()));
+      return keys.holdsFor(sum(keys));
     }
     if (compare instanceof Compare.OfNumber of && of.field() == Compare.Field.UNTOUCHED_SINCE) {
       return of.relation()

@@ -3,8 +3,10 @@ package io.quorate.storage.data.apply.txn;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.TxnIntent;
 import io.quorate.internal.v1.TxnRecord;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.storage.data.apply.state.KeyLocks;
@@ -28,6 +30,7 @@ import java.util.Objects;
  * <pre>
  * intent key = tenant:i32=0 kind:u16=11 tenant:i32 id:i64       value = format:u8=1 TxnIntent
  * record key = tenant:i32=0 kind:u16=12 tenant:i32 number:i64   value = format:u8=1 TxnRecord
+ * fence  key = tenant:i32=0 kind:u16=17 tenant:i32              value = format:u8=1 revision:varint
  * </pre>
  */
 final class TxnTable {
@@ -45,6 +48,10 @@ final class TxnTable {
         StoreKeys.INTENTS,
         row -> {
           TxnIntent stored = parse(TxnIntent.parser(), row.version());
+          if (stored.hasReceipt()) {
+            indexReceipt(StoreKeys.subjectOf(row.key()), stored, row.version().modRevision());
+            return;
+          }
           GroupPart part = GroupPart.read(stored.getPrepare().getPart());
           index(stored, part, KeyLocks.of(part.operation()), row.version().modRevision());
         });
@@ -70,7 +77,14 @@ final class TxnTable {
   }
 
   private void index(TxnIntent stored, GroupPart part, KeyLocks locks, long revision) {
-    int tenantId = part.operation().tenantId();
+    index(part.operation().tenantId(), stored, part.operation().epoch(), locks, revision);
+  }
+
+  private void indexReceipt(int tenantId, TxnIntent stored, long revision) {
+    index(tenantId, stored, stored.getReceipt().getEpoch(), KeyLocks.NONE, revision);
+  }
+
+  private void index(int tenantId, TxnIntent stored, long epoch, KeyLocks locks, long revision) {
     open =
         open.withIntent(
             tenantId,
@@ -78,34 +92,86 @@ final class TxnTable {
                 stored.getPrepare().getId(),
                 revision,
                 stored.getPrepare().getHome(),
-                part.operation().epoch(),
+                epoch,
                 locks,
                 List.copyOf(stored.getLeasesList()),
                 stored.getStampMs(),
                 stored.getSerializedSize()));
     stored.getLeasesList().forEach(leaseId -> leases.pin(tenantId, leaseId));
+    if (stored.getPrepare().hasStage()) {
+      open =
+          open.withStage(
+              tenantId, stored.getPrepare().getStage().toBuilder().setNumber(revision).build());
+    }
   }
 
   /** Reads the steps of an intent. */
   GroupPart partOf(int tenantId, Intent intent) {
+    return GroupPart.read(stored(tenantId, intent).getPrepare().getPart());
+  }
+
+  private TxnIntent stored(int tenantId, Intent intent) {
     Version stored =
         Objects.requireNonNull(
             writer.present(key(StoreKeys.INTENTS, tenantId, intent.id())),
             "an indexed intent is absent");
-    return GroupPart.read(parse(TxnIntent.parser(), stored).getPrepare().getPart());
+    return parse(TxnIntent.parser(), stored);
   }
 
   void remove(int tenantId, Intent intent, long revision) {
     writer.delete(key(StoreKeys.INTENTS, tenantId, intent.id()), revision);
+    unindex(tenantId, intent);
+  }
+
+  private void unindex(int tenantId, Intent intent) {
     open = open.withoutIntent(tenantId, intent);
     intent.leases().forEach(leaseId -> leases.unpin(tenantId, leaseId));
   }
 
-  void add(int tenantId, TxnRecord record) {
+  /** Releases an intent's locks and pins, and keeps the decision by which it is applied. */
+  void replaceByReceipt(int tenantId, Intent intent, TxnRecord decision, long revision) {
+    TxnIntent receipt =
+        TxnIntent.newBuilder()
+            .setPrepare(
+                CommitCommand.Prepare.newBuilder().setId(intent.id()).setHome(intent.home()))
+            .setStampMs(intent.stampMs())
+            .setReceipt(decision)
+            .build();
+    writer.put(key(StoreKeys.INTENTS, tenantId, intent.id()), value(receipt), revision);
+    unindex(tenantId, intent);
+    indexReceipt(tenantId, receipt, revision);
+  }
+
+  List<TxnRecord> receiptsOf(int tenantId) {
+    return open.intentsOf(tenantId).stream()
+        .filter(intent -> !intent.hasLocks())
+        .map(intent -> stored(tenantId, intent))
+        .filter(TxnIntent::hasReceipt)
+        .map(TxnIntent::getReceipt)
+        .toList();
+  }
+
+  /** The highest stage revision whose commit is applied only when confirmed; 0 without a fence. */
+  long fence(int tenantId) {
+    Version stored = writer.present(StoreKeys.ownOfTenant(StoreKeys.FENCES, tenantId));
+    if (stored == null) {
+      return 0;
+    }
+    ByteReader in = new ByteReader(stored.value());
+    requireFormat(in.u8());
+    return in.varint();
+  }
+
+  void setFence(int tenantId, long stageRevision, long revision) {
     writer.put(
-        key(StoreKeys.COMMIT_RECORDS, tenantId, record.getNumber()),
-        value(record),
-        record.getNumber());
+        StoreKeys.ownOfTenant(StoreKeys.FENCES, tenantId),
+        new ByteWriter(16).u8(FORMAT).varint(stageRevision).toByteArray(),
+        revision);
+  }
+
+  void add(int tenantId, TxnRecord record, long revision) {
+    writer.put(
+        key(StoreKeys.COMMIT_RECORDS, tenantId, record.getNumber()), value(record), revision);
     index(tenantId, record);
   }
 
@@ -134,6 +200,9 @@ final class TxnTable {
   void removeTenant(int tenantId, long revision) {
     open.intentsOf(tenantId).forEach(intent -> remove(tenantId, intent, revision));
     open.recordsOf(tenantId).forEach(record -> remove(tenantId, record, revision));
+    if (fence(tenantId) != 0) {
+      writer.delete(StoreKeys.ownOfTenant(StoreKeys.FENCES, tenantId), revision);
+    }
     if (lastCommit(tenantId) != 0) {
       writer.delete(LastCommit.storeKey(tenantId), revision);
     }
@@ -151,11 +220,15 @@ final class TxnTable {
         .finish();
   }
 
+  private static void requireFormat(int format) {
+    if (format != FORMAT) {
+      throw new MalformedException("transaction record format " + format + " is not known");
+    }
+  }
+
   private static <T> T parse(Parser<T> parser, Version stored) {
     byte[] value = stored.value();
-    if (value[0] != FORMAT) {
-      throw new MalformedException("transaction record format " + value[0] + " is not known");
-    }
+    requireFormat(value[0]);
     try {
       return parser.parseFrom(value, 1, value.length - 1);
     } catch (InvalidProtocolBufferException e) {
