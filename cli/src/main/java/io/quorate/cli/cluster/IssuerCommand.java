@@ -150,7 +150,7 @@ public final class IssuerCommand extends CommandGroup {
       description = {
         "A grant gives the roles to tokens whose claim equals the value, or is a list that",
         "contains it. Each gateway must allow the issuer's host in auth.issuer_hosts: see",
-        "docs/operating/ACCESS.md."
+        "docs/operating/SSO.md."
       },
       footer = {
         "  quorate issuer create corp --issuer-url https://login.example.com --audience quorate \\",

@@ -15,7 +15,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Runs docs/operating/ACCESS.md on one node, with an OpenID Connect issuer on loopback. */
+/**
+ * Runs docs/operating/ACCESS.md and SSO.md on one node, with an OpenID Connect issuer on loopback.
+ */
 @LongTest
 final class AccessGuideIT {
   private static final String RESET = "quorate user password admin --tenant system";
@@ -26,7 +28,8 @@ final class AccessGuideIT {
   void thePageDoesWhatItSays() throws Exception {
     try (TestIssuer issuer = new TestIssuer(vertx);
         DevCluster cluster = start(issuer);
-        Runbook runbook = new Runbook(cluster, "docs/operating/ACCESS.md")) {
+        Runbook runbook =
+            new Runbook(cluster, "docs/operating/ACCESS.md", "docs/operating/SSO.md")) {
       runbook.replace("https://login.example.com/realms/corp", issuer::url);
       Files.writeString(runbook.directory().resolve("provider.jwt"), token(issuer));
       assertThat(runbook.run("Sign in with OpenID Connect"))

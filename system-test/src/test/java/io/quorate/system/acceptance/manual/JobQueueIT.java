@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guide's job queue, run as it is printed. */
+/** Runs the job queue of the manual's examples. */
 @ExtendWith(SharedCluster.class)
 @SlowTest
 @Tag(Suite.MANUAL)
@@ -103,10 +103,10 @@ final class JobQueueIT {
 
   /** Starts a worker, and returns the file of its output. */
   private Path start(Duration perJob) throws IOException, InterruptedException {
-    List<String> recipe =
-        ManualPage.read("docs/using/GETTING-STARTED.md").section("A job queue").code("python");
+    String recipe =
+        Files.readString(cluster.distribution().root().resolve("docs/examples/job_queue.py"));
     Path log = Files.createTempFile(directory, "worker", ".log");
-    String program = String.join("\n", recipe) + "\n" + OBSERVED.formatted(perJob.toMillis() / 1e3);
+    String program = recipe + OBSERVED.formatted(perJob.toMillis() / 1e3);
     ProcessBuilder worker =
         new ProcessBuilder(Python.interpreter(), "-c", program)
             .redirectErrorStream(true)

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the recipe of docs/operating/ACCESS.md against a real Keycloak. The realm's file has the
+ * Runs the recipe of docs/operating/SSO.md against a real Keycloak. The realm's file has the
  * recipe's client and its audience mappers.
  */
 @LongTest
@@ -66,7 +66,7 @@ final class KeycloakIT {
     cluster =
         DevCluster.start(
             "keycloak", new DevCluster.Options(1, 1, settings, false).forBusyMachine());
-    runbook = new Runbook(cluster, "docs/operating/ACCESS.md");
+    runbook = new Runbook(cluster, "docs/operating/SSO.md");
     runbook.replace("keycloak.example.com", keycloak::host);
     runbook.run("Keycloak");
 

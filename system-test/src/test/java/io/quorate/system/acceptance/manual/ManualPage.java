@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The Markdown text of a page, or of one of its sections. */
 record ManualPage(String text) {
@@ -64,12 +65,23 @@ record ManualPage(String text) {
 
   /** Returns the anchors that GitHub derives from the headings. */
   List<String> anchors() {
-    return HEADING
-        .matcher(prose())
-        .results()
-        .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
-        .map(title -> title.replaceAll("[^\\p{L}\\d _-]", "").replace(' ', '-'))
-        .toList();
+    return headings().map(ManualPage::anchor).toList();
+  }
+
+  /** Returns the heading that has an anchor. */
+  String heading(String anchor) {
+    return headings()
+        .filter(heading -> anchor(heading).equals(anchor))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no heading has the anchor " + anchor));
+  }
+
+  static String anchor(String heading) {
+    return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\d _-]", "").replace(' ', '-');
+  }
+
+  private Stream<String> headings() {
+    return HEADING.matcher(prose()).results().map(heading -> heading.group(1));
   }
 
   private String prose() {

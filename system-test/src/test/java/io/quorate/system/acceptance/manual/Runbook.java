@@ -53,18 +53,20 @@ public final class Runbook implements AutoCloseable {
   }
 
   private final DevCluster cluster;
-  private final List<String> lines;
+  private final List<String> lines = new ArrayList<>();
   private final Path directory;
   private final Map<String, String> environment;
   private final Map<String, Callable<String>> placeholders = new LinkedHashMap<>();
   private final Map<Pattern, Step> steps = new LinkedHashMap<>();
   private final StringBuilder output = new StringBuilder();
 
-  /** The page is a path in the checkout, such as {@code docs/operating/OPERATIONS.md}. */
-  public Runbook(DevCluster cluster, String page) throws Exception {
+  /** Each page is a path in the checkout, such as {@code docs/operating/OPERATIONS.md}. */
+  public Runbook(DevCluster cluster, String... pages) throws Exception {
     this.cluster = cluster;
     Path root = cluster.distribution().root();
-    lines = Files.readAllLines(root.resolve(page));
+    for (String page : pages) {
+      lines.addAll(Files.readAllLines(root.resolve(page)));
+    }
     directory = Files.createTempDirectory(cluster.data(), "reader");
     Files.createSymbolicLink(directory.resolve("quorate"), root.resolve("quorate"));
     Files.createSymbolicLink(directory.resolve("data"), cluster.data());

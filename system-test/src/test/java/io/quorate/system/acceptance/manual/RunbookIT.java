@@ -11,8 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs docs/operating/OPERATIONS.md on one cluster. For a lost node and a lost majority it runs the
- * exercises, which have the commands of the steps and also cause the failures.
+ * Runs docs/operating/OPERATIONS.md and MAINTENANCE.md on one cluster. For a lost node and a lost
+ * majority it runs the exercises, which have the commands of the steps and also cause the failures.
  */
 @LongTest
 final class RunbookIT {
@@ -23,7 +23,8 @@ final class RunbookIT {
   void thePageDoesWhatItSays() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, 2, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("runbook", options.forBusyMachine());
-        Runbook runbook = new Runbook(cluster, "docs/operating/OPERATIONS.md")) {
+        Runbook runbook =
+            new Runbook(cluster, "docs/operating/OPERATIONS.md", "docs/operating/MAINTENANCE.md")) {
       runbook.instead("^export PATH|^cd |ssh root@", notOnThisMachine -> {});
       runbook.instead(
           "--user admin$",

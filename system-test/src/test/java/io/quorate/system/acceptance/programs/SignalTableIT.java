@@ -29,7 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares a program alone with the same program under each command, as PULL.md's table does. */
+/**
+ * Compares a program alone with the same program under each command, as PUSH-PULL.md's table does.
+ */
 @SlowTest
 @Tag(Suite.CLIENTS)
 final class SignalTableIT {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Cuts each link among three nodes and two gateways, in each direction and in both, and then all
- * links for two minutes. It prints the table of RELIABILITY.md.
+ * links for two minutes. It prints a table of the clients' longest waits.
  *
  * <p>{@code -Dlinks.cuts=REGEX} selects cuts by their names: {@code n1-n2} is both directions,
  * {@code gw1>n2} is one, and {@code partition} is the last.

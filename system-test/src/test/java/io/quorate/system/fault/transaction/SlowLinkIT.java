@@ -48,8 +48,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Backups, snapshot scans, moves and restore points with a delay between the nodes. Eight clients
- * run transactions over two groups, and one writes single keys. It prints the table of
- * RELIABILITY.md. {@code -Dlinks.trips=80,150} selects the round trips, in milliseconds.
+ * run transactions over two groups, and one writes single keys. It prints a table of the results.
+ * {@code -Dlinks.trips=80,150} selects the round trips, in milliseconds.
  */
 @LongTest
 final class SlowLinkIT {

@@ -1,0 +1,104 @@
+package io.quorate.system.acceptance.manual;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.quorate.system.harness.Distribution;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** docs/reference/ALERTS.md lists each finding and each alert beside its section of the manual. */
+final class AlertsPageTest {
+  private static final String RUNBOOK = "docs/operating/OPERATIONS.md#";
+
+  /** Patterns of findings' codes, with their sections. Any other code gets the general section. */
+  private static final List<Map.Entry<String, String>> SECTIONS =
+      List.of(
+          entry("(backup|archive|restore)_.*", "docs/operating/BACKUP.md#findings"),
+          entry("recovery_file_.*", "docs/operating/BACKUP.md#rebuild-from-the-recovery-file"),
+          entry("certificate_.*", "docs/operating/ACCESS.md#renew-certificates"),
+          entry("long_revisions", "docs/operating/UPGRADING.md#long-revisions"),
+          entry("settings_differ", "docs/reference/CLUSTER.md#settings-that-all-nodes-share"),
+          entry("settings_rejected", "docs/reference/SETTINGS.md#reload"),
+          entry("erasure_overdue", "SECURITY.md#erasure-of-purged-data"),
+          entry("catalog_stale", RUNBOOK + "a-catalog-is-stale"),
+          entry("clock_.*", RUNBOOK + "a-clock-is-wrong"),
+          entry("disk_.*", RUNBOOK + "a-disk-is-full"),
+          entry("job_stalled|controller_.*", RUNBOOK + "a-job-does-not-end"),
+          entry("link_broken|peer_unreachable", RUNBOOK + "a-link-is-broken"),
+          entry("no_quorum|transaction_torn", RUNBOOK + "a-majority-is-lost"),
+          entry(
+              "node_unreachable|voter_down|quorum_at_risk|data_dir.*", RUNBOOK + "a-node-is-lost"),
+          entry(
+              ".*_(damaged|failed|diverged)|(checksum|log|snapshot|vote)_.*",
+              RUNBOOK + "a-replica-is-damaged"),
+          entry(".*_(lagging|stalled|catching_up)", RUNBOOK + "a-replica-lags"),
+          entry("shards_lost", RUNBOOK + "a-tenant-has-lost-shards"),
+          entry("locks_stuck", RUNBOOK + "keys-stay-locked"));
+
+  private record Row(List<String> findings, List<String> alerts) {}
+
+  private final Map<String, Row> rows = new TreeMap<>();
+
+  @Test
+  void hasEachFindingAndAlert() throws IOException {
+    addFindings();
+    addAlerts();
+    StringBuilder table = new StringBuilder("| Read | Findings | Alerts |\n|---|---|---|\n");
+    for (Map.Entry<String, Row> row : rows.entrySet()) {
+      table.append(
+          "| %s | %s | %s |\n"
+              .formatted(
+                  link(row.getKey()),
+                  String.join(", ", row.getValue().findings()),
+                  String.join(", ", row.getValue().alerts())));
+    }
+    new GeneratedPart("docs/reference/ALERTS.md", "alerts").assertIs(table.toString());
+  }
+
+  private void addFindings() throws IOException {
+    Set<String> codes = FindingCodes.all();
+    assertThat(SECTIONS)
+        .allMatch(section -> codes.stream().anyMatch(code -> code.matches(section.getKey())));
+    for (String code : codes) {
+      String section =
+          SECTIONS.stream()
+              .filter(candidate -> code.matches(candidate.getKey()))
+              .map(Map.Entry::getValue)
+              .findFirst()
+              .orElse(RUNBOOK + "what-is-wrong");
+      row(section).findings().add("`" + code + "`");
+    }
+  }
+
+  private void addAlerts() throws IOException {
+    Path rules = Distribution.find().root().resolve("deploy/prometheus/alerts.yaml");
+    for (JsonNode rule : new YAMLMapper().readTree(rules.toFile()).findParents("alert")) {
+      String name = "`" + rule.path("alert").asText() + "`";
+      boolean isCritical = rule.at("/labels/severity").asText().equals("critical");
+      row(rule.at("/annotations/runbook").asText())
+          .alerts()
+          .add(isCritical ? "**" + name + "**" : name);
+    }
+  }
+
+  private Row row(String section) {
+    return rows.computeIfAbsent(section, absent -> new Row(new ArrayList<>(), new ArrayList<>()));
+  }
+
+  private static String link(String section) throws IOException {
+    String[] pageAndAnchor = section.split("#", 2);
+    return "[%s](%s)"
+        .formatted(
+            ManualPage.read(pageAndAnchor[0]).heading(pageAndAnchor[1]),
+            Path.of("docs/reference").relativize(Path.of(section)));
+  }
+}
