@@ -191,6 +191,12 @@ final class MachineServiceTest {
     first.request.setRejoinJobId(7);
 
     assertThat(first.send(Action.STATUS).getRejoin().getResult()).isEqualTo("cancelled");
+
+    nowMs += 1_000;
+    first.sendAsAuthority(Action.REGISTER_FIRST);
+    assertThat(first.send(Action.STATUS).getRejoin().getResult())
+        .as("after a repeated join")
+        .isEqualTo("cancelled");
   }
 
   @Test

@@ -225,7 +225,13 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
     catalog.change("node", "", claimed().getNodeAddress());
     catalog.change("gateway", "", claimed().getGatewayAddress());
     catalog.change("hosts", "", String.join(",", claimed().getHostsList()));
-    result.setMachine(certified(claimed().toBuilder().setJoinedAtMs(catalog.nowMs())));
+    // A repeated join must not hide that the machine's replicas were not copied.
+    long joinedAtMs =
+        registered()
+            .filter(known -> rejoin(known).filter(job -> !job.getResult().equals("ok")).isPresent())
+            .map(MachineRecord::getJoinedAtMs)
+            .orElse(catalog.nowMs());
+    result.setMachine(certified(claimed().toBuilder().setJoinedAtMs(joinedAtMs)));
     if (!claimed().getNodeAddress().isEmpty()) {
       result.setJoinToken(
           NodeChanges.newToken(CreateJoinTokenRequest.getDefaultInstance(), catalog).getToken());
