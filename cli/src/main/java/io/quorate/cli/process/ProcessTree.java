@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  * running. Not thread-safe.
  */
 final class ProcessTree {
-  static final String MARKER = "QUORATE_RUN_ID";
+
   private static final long CHECK_INTERVAL_MS = 20;
   private static final int MAX_QUICK_KILLS = 100;
 
@@ -28,7 +28,7 @@ final class ProcessTree {
       ProcessStatus.of(ProcessHandle.current().pid()).map(ProcessStatus::session).orElse(-1L);
   private final Set<ProcessHandle> running = new HashSet<>();
 
-  /** Creates the tree of a command whose {@link #MARKER} is {@code runId}. */
+  /** Creates the tree of a command that is {@link #marked} with {@code runId}. */
   ProcessTree(long rootPid, String runId, BiPredicate<Long, ProcessStatus> isAdopted) {
     root = rootPid > 0 ? ProcessHandle.of(rootPid) : Optional.empty();
     this.runId = runId;
@@ -38,8 +38,13 @@ final class ProcessTree {
 
   static Map<String, String> marked(Map<String, String> variables, String runId) {
     Map<String, String> marked = new HashMap<>(variables);
-    marked.put(MARKER, runId);
+    marked.put(marker(runId), "1");
     return marked;
+  }
+
+  /** Each command has a variable of its own, so that a nested one does not replace it. */
+  private static String marker(String runId) {
+    return "QUORATE_RUN_" + runId.replace("-", "");
   }
 
   /**
@@ -119,7 +124,7 @@ final class ProcessTree {
             status ->
                 status.session() == session
                     && (isAdopted.test(pid, status)
-                        || ProcessStatus.hasVariable(pid, MARKER + "=" + runId)))
+                        || ProcessStatus.hasVariable(pid, marker(runId) + "=1")))
         .isPresent();
   }
 }

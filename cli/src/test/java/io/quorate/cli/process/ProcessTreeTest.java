@@ -12,6 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ProcessTreeTest {
   @Test
+  void theProgramOfANestedCommandKeepsTheOuterMarker() {
+    Map<String, String> outer = ProcessTree.marked(Map.of(), "a-1");
+
+    assertThat(ProcessTree.marked(outer, "b-2")).containsAllEntriesOf(outer).hasSize(2);
+  }
+
+  @Test
   void aCommandFinishesItsCleanUp(@TempDir Path directory) throws Exception {
     String script =
         """
