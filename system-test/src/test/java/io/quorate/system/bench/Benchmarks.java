@@ -12,6 +12,7 @@ import picocli.CommandLine;
     },
     subcommands = {
       EtcdBench.class,
+      ZonesBench.class,
       LargeBench.class,
       AgeBench.class,
       CommitBench.class,

@@ -3,6 +3,7 @@ package io.quorate.system.bench;
 import static io.quorate.system.harness.ResultTable.cell;
 
 import io.quorate.system.harness.ResultTable;
+import io.quorate.system.workload.LoadSpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,11 +26,15 @@ final class Comparison {
   private final List<String> behind = new ArrayList<>();
 
   void add(ComparedLoad load, Turns ours, Turns theirs) {
+    add(load.title, load.spec, ours, theirs);
+  }
+
+  void add(String title, LoadSpec spec, Turns ours, Turns theirs) {
     Figures quorate = ours.median();
     Figures etcd = theirs.median();
     double ofEtcd = quorate.perSecond() / etcd.perSecond();
     table.add(
-        load.title,
+        title,
         ours.rate(),
         theirs.rate(),
         cell("%.1f ×", ofEtcd),
@@ -37,18 +42,18 @@ final class Comparison {
         etcd.latency(),
         quorate.cpu(),
         etcd.cpu());
-    if (ofEtcd < (load.spec.perSecond() > 0 ? LEAST_AT_FIXED_RATE : 1)) {
-      behind.add(cell("Behind etcd in throughput: %s, %.2f ×", load.title, ofEtcd));
+    if (ofEtcd < (spec.perSecond() > 0 ? LEAST_AT_FIXED_RATE : 1)) {
+      behind.add(cell("Behind etcd in throughput: %s, %.2f ×", title, ofEtcd));
     }
     if (quorate.p99Ms() > etcd.p99Ms()) {
       behind.add(
           cell(
               "Behind etcd in p99: %s, %.1f against %.1f ms",
-              load.title, quorate.p99Ms(), etcd.p99Ms()));
+              title, quorate.p99Ms(), etcd.p99Ms()));
     }
     // Percentiles leave out the requests that failed.
     if (quorate.failedPercent() > etcd.failedPercent()) {
-      behind.add(cell("Behind etcd in failures: %s, %.2f %%", load.title, quorate.failedPercent()));
+      behind.add(cell("Behind etcd in failures: %s, %.2f %%", title, quorate.failedPercent()));
     }
   }
 

@@ -15,6 +15,7 @@ import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -23,12 +24,21 @@ public final class EtcdSide implements Side {
 
   private final Path directory;
   private final EtcdPeer peer;
-  private final URI leader;
+  private URI leader;
 
   public EtcdSide(String name) throws IOException, InterruptedException {
+    this(name, Collections.nCopies(3, EtcdPeer.Host.LOOPBACK));
+  }
+
+  EtcdSide(String name, List<EtcdPeer.Host> hosts) throws IOException, InterruptedException {
     directory = Distribution.find().workDirectory(name);
     Distribution.deleteTree(directory);
-    peer = new EtcdPeer(directory);
+    peer = new EtcdPeer(directory, hosts);
+    leader = peer.awaitLeader();
+  }
+
+  /** Sends later loads to the current leader. */
+  void findLeader() throws InterruptedException {
     leader = peer.awaitLeader();
   }
 

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "neighbours",
     description = {
-      "Run costly loads in four parts (20 minutes).",
+      "Run costly loads in several parts (20 minutes).",
+      "medians: prints a quiet tenant's latency with this build and with another commit.",
       "alone: fails if a rate is below 0.85 of another commit's.",
       "beside: fails if a quiet tenant has an error, or over 3 times its median beside small puts.",
       "overload: fails if ten times the clients get less than 0.8 of the rate.",
@@ -26,8 +27,8 @@ final class NeighboursBench extends BenchmarkCommand {
       names = "--parts",
       split = ",",
       paramLabel = "PART",
-      description = "The parts to run (all).")
-  Set<Part> parts = EnumSet.allOf(Part.class);
+      description = "The parts to run (all except medians).")
+  Set<Part> parts = EnumSet.complementOf(EnumSet.of(Part.MEDIANS));
 
   @Option(
       names = "--seconds",
@@ -44,7 +45,8 @@ final class NeighboursBench extends BenchmarkCommand {
   @Option(
       names = "--commit",
       paramLabel = "COMMIT",
-      description = "The commit to compare with, or a directory of its jars (${DEFAULT-VALUE}).")
+      description =
+          "The commit to compare with, a directory of its jars, or self (${DEFAULT-VALUE}).")
   String commit = OlderBuild.LAST_RELEASE;
 
   @Parameters(
@@ -55,7 +57,9 @@ final class NeighboursBench extends BenchmarkCommand {
 
   @Override
   Requirements requirements() {
-    return Requirements.ofClusters(parts.contains(Part.ALONE) ? 2 : 1).plusDisk(15);
+    return Requirements.ofClusters(
+            parts.contains(Part.ALONE) || parts.contains(Part.MEDIANS) ? 2 : 1)
+        .plusDisk(15);
   }
 
   @Override

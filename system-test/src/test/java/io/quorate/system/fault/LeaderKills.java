@@ -6,6 +6,7 @@ import io.quorate.system.harness.net.NetworkedCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,9 +22,16 @@ final class LeaderKills extends FaultCommand {
   @Option(names = "--kills", paramLabel = "N", description = "Leaders to kill (${DEFAULT-VALUE}).")
   int kills = 30;
 
+  @Option(
+      names = "--commit",
+      paramLabel = "COMMIT",
+      description = "Measure this commit instead of the checkout.")
+  @Nullable String commit;
+
   @Override
   protected boolean passes() throws IOException, InterruptedException {
     rate.apply();
+    NetworkedCluster.Options cluster = NetworkedCluster.Options.DEFAULT;
     RunResult result =
         FaultRun.run(
             new FaultRun.Options(
@@ -33,7 +41,7 @@ final class LeaderKills extends FaultCommand {
                 Duration.ofHours(2),
                 kills,
                 0,
-                NetworkedCluster.Options.DEFAULT));
+                commit == null ? cluster : cluster.ofCommit(commit)));
     page.publish("leader-kills", new FaultReport(result).leaderKills(page.caption()));
     return result.passes();
   }

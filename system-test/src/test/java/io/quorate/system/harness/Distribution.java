@@ -39,7 +39,7 @@ public record Distribution(Path root, Path build) {
    * Another one, by the directory of its jars. Jars outside a checkout get the launcher of this
    * build.
    */
-  static Distribution of(Path lib) {
+  public static Distribution of(Path lib) {
     for (Path root = lib; root != null; root = root.getParent()) {
       if (Files.isRegularFile(root.resolve("quorate"))) {
         boolean isFullBuild = lib.startsWith(root.resolve("deploy/target/dist"));

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +20,25 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 
-/** Three members of etcd on loopback, to compare with on the same machine in the same run. */
+/**
+ * Members of etcd, by default three on loopback, to compare with on the same machine in the same
+ * run.
+ */
 public final class EtcdPeer implements AutoCloseable {
 
   private static final int FIRST_PORT = Integer.getInteger("etcd.port", 23790);
 
+  /**
+   * Where a member runs.
+   *
+   * @param entering the prefix that makes a command run there
+   */
+  public record Host(String address, List<String> entering) {
+    public static final Host LOOPBACK = new Host("127.0.0.1", List.of());
+  }
+
   private final Path directory;
-  private final int size;
+  private final List<Host> hosts;
   private final Map<String, Process> members = new ConcurrentSkipListMap<>();
   private final Thread reaper =
       new Thread(() -> members.values().forEach(Process::destroyForcibly), "etcd-reaper");
@@ -37,7 +50,12 @@ public final class EtcdPeer implements AutoCloseable {
 
   /** The same with another number of members. */
   public EtcdPeer(Path directory, int size) throws IOException, InterruptedException {
-    this.size = size;
+    this(directory, Collections.nCopies(size, Host.LOOPBACK));
+  }
+
+  /** The same with one member on each host. */
+  public EtcdPeer(Path directory, List<Host> hosts) throws IOException, InterruptedException {
+    this.hosts = hosts;
     this.directory = Files.createDirectories(directory);
     Runtime.getRuntime().addShutdownHook(reaper);
     try {
@@ -52,11 +70,11 @@ public final class EtcdPeer implements AutoCloseable {
   /** Starts all members on the data that they have, and does not wait for them. */
   public void start() throws IOException {
     StringBuilder cluster = new StringBuilder();
-    for (int i = 0; i < size; i++) {
+    for (int i = 0; i < hosts.size(); i++) {
       cluster.append(i == 0 ? "" : ",").append("e").append(i).append('=').append(peerUrl(i));
     }
-    for (int i = 0; i < size; i++) {
-      members.put("e" + i, member(i, directory, cluster.toString()));
+    for (int i = 0; i < hosts.size(); i++) {
+      members.put("e" + i, member(i, cluster.toString()));
     }
   }
 
@@ -68,7 +86,7 @@ public final class EtcdPeer implements AutoCloseable {
     }
   }
 
-  private static Process member(int i, Path directory, String cluster) throws IOException {
+  private Process member(int i, String cluster) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
             "etcd",
@@ -92,22 +110,23 @@ public final class EtcdPeer implements AutoCloseable {
             "16000000000",
             "--log-level",
             "error");
+    builder.command().addAll(0, hosts.get(i).entering());
     return builder
         .redirectErrorStream(true)
         .redirectOutput(Redirect.appendTo(directory.resolve("e" + i + ".log").toFile()))
         .start();
   }
 
-  private static String clientUrl(int i) {
-    return "http://127.0.0.1:" + (FIRST_PORT + 2 * i);
+  private String clientUrl(int i) {
+    return "http://" + hosts.get(i).address() + ":" + (FIRST_PORT + 2 * i);
   }
 
-  private static String peerUrl(int i) {
-    return "http://127.0.0.1:" + (FIRST_PORT + 2 * i + 1);
+  private String peerUrl(int i) {
+    return "http://" + hosts.get(i).address() + ":" + (FIRST_PORT + 2 * i + 1);
   }
 
   public List<URI> clientUrls() {
-    return IntStream.range(0, size).mapToObj(i -> URI.create(clientUrl(i))).toList();
+    return IntStream.range(0, hosts.size()).mapToObj(i -> URI.create(clientUrl(i))).toList();
   }
 
   /** The leader's client address: the shortest way, as one would configure it for speed. */

@@ -1,10 +1,12 @@
 package io.quorate.system.bench.neighbours;
 
+import io.quorate.system.bench.Figures;
 import io.quorate.system.bench.etcd.EtcdConnection;
 import io.quorate.system.bench.etcd.EtcdPeer;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.OlderBuild;
+import io.quorate.system.harness.ResultTable;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 public final class NeighbourRuns {
   /** The parts, in the order in which they run. Both builds are equally warm only at the start. */
   public enum Part {
+    MEDIANS,
     ALONE,
     BESIDE,
     OVERLOAD,
@@ -85,7 +88,9 @@ public final class NeighbourRuns {
     if (!parts.equals(Set.of(Part.ETCD))) {
       try (NeighbourCluster cluster = new NeighbourCluster("neighbours", Map.of())) {
         warmUp(cluster);
-        passes &= !parts.contains(Part.ALONE) || alone(cluster, commit);
+        if (parts.contains(Part.MEDIANS) || parts.contains(Part.ALONE)) {
+          passes &= compare(cluster, parts, commit);
+        }
         passes &= !parts.contains(Part.BESIDE) || beside(cluster);
         passes &= !parts.contains(Part.OVERLOAD) || overload(cluster);
       }
@@ -110,24 +115,62 @@ public final class NeighbourRuns {
     return loads.stream().filter(load -> !load.equals(WriteLoads.SMALL_PUTS)).toList();
   }
 
-  private boolean alone(NeighbourCluster cluster, String commit) throws Exception {
-    RateTable table = new RateTable(commit, "This build", 85);
-    try (NeighbourCluster other =
-        new NeighbourCluster("neighbours-then", Map.of("QUORATE_LIB", OlderBuild.jars(commit)))) {
+  private boolean compare(NeighbourCluster cluster, Set<Part> parts, String commit)
+      throws Exception {
+    Map<String, String> build =
+        commit.equals("self") ? Map.of() : Map.of("QUORATE_LIB", OlderBuild.jars(commit));
+    try (NeighbourCluster other = new NeighbourCluster("neighbours-then", build)) {
       warmUp(other);
-      for (BusyLoad load : loads) {
-        try (BusyClients then = other.prepare(load, load.clients());
-            BusyClients now = cluster.prepare(load, load.clients())) {
-          then.warmUp(length.dividedBy(4));
-          now.warmUp(length.dividedBy(4));
-          cluster.awaitAlone(load);
-          other.awaitAlone(load);
-          // Each build always follows the other, whose background work may still run.
-          for (BusyClients turn : List.of(then, now, then, now)) {
-            turn.run(length.dividedBy(2));
-          }
-          table.add(load, then, now);
+      if (parts.contains(Part.MEDIANS)) {
+        medians(cluster, other, commit);
+      }
+      return !parts.contains(Part.ALONE) || alone(cluster, other, commit);
+    }
+  }
+
+  private void medians(NeighbourCluster cluster, NeighbourCluster other, String commit)
+      throws Exception {
+    ResultTable table =
+        new ResultTable(
+            "Load",
+            "Build",
+            "A second",
+            "Quiet put p50 / p99, ms",
+            "Quiet get p50 / p99, ms",
+            "Errors");
+    for (BusyLoad load : loads) {
+      for (NeighbourCluster turn : List.of(other, cluster, other, cluster)) {
+        try (QuietTenant quiet = turn.quiet();
+            BusyClients busy = turn.prepare(load, load.clients())) {
+          QuietTenant.Observed seen = busy.during(() -> quiet.observe(length.dividedBy(4), length));
+          table.add(
+              load.name(),
+              turn == other ? commit : "This build",
+              busy.summary(),
+              Figures.latency(seen.puts()),
+              Figures.latency(seen.gets()),
+              seen.failures().toString());
         }
+      }
+    }
+    System.out.println("\n" + table.text("Two tenants in one group, in two turns of each build."));
+  }
+
+  private boolean alone(NeighbourCluster cluster, NeighbourCluster other, String commit)
+      throws Exception {
+    RateTable table = new RateTable(commit, "This build", 85);
+    for (BusyLoad load : loads) {
+      try (BusyClients then = other.prepare(load, load.clients());
+          BusyClients now = cluster.prepare(load, load.clients())) {
+        then.warmUp(length.dividedBy(4));
+        now.warmUp(length.dividedBy(4));
+        cluster.awaitAlone(load);
+        other.awaitAlone(load);
+        // Each build always follows the other, whose background work may still run.
+        for (BusyClients turn : List.of(then, now, then, now)) {
+          turn.run(length.dividedBy(2));
+        }
+        table.add(load, then, now);
       }
     }
     return table.report("One tenant alone.");

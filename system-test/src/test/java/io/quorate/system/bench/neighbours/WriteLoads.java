@@ -20,6 +20,9 @@ final class WriteLoads {
   /** The load that the others are compared with, since it already takes all CPU time. */
   static final BusyLoad SMALL_PUTS = new BusyLoad("puts", "Small puts", 64, puts("w/", 256));
 
+  static final BusyLoad BATCHES =
+      new BusyLoad("batches", "Puts, in batches of 1,000", 16, WriteLoads::batches);
+
   private static final int BATCH = 1_000;
   private static final int LEASED_KEYS = 5_000;
 
@@ -28,7 +31,7 @@ final class WriteLoads {
   static List<BusyLoad> all() {
     return List.of(
         new BusyLoad("locks", "Acquisitions of one lock", 64, WriteLoads::locks),
-        new BusyLoad("batches", "Puts, in batches of 1,000", 16, WriteLoads::batches),
+        BATCHES,
         new BusyLoad(
             "direct-batches",
             "Puts, in a direct client's batches of 1,000",

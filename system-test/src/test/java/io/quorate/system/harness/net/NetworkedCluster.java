@@ -5,6 +5,7 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.ClusterHealth;
 import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.OlderBuild;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.Session;
 import java.io.IOException;
@@ -43,6 +44,7 @@ public final class NetworkedCluster implements AutoCloseable {
    * @param nodeEnvironment on top of the plain one: settings, JVM flags
    * @param smallDisk the node whose data lie on a file system of their own that can be filled, or
    *     none when it is empty
+   * @param build whose launcher and jars the processes run
    */
   public record Options(
       int nodes,
@@ -50,11 +52,41 @@ public final class NetworkedCluster implements AutoCloseable {
       int groups,
       Map<String, String> nodeEnvironment,
       Map<String, String> gatewayEnvironment,
-      String smallDisk) {
+      String smallDisk,
+      Distribution build) {
     public static final Options DEFAULT = new Options(3, 2, 4, Map.of(), Map.of(), "");
 
+    /** A cluster of this build. */
+    public Options(
+        int nodes,
+        int gateways,
+        int groups,
+        Map<String, String> nodeEnvironment,
+        Map<String, String> gatewayEnvironment,
+        String smallDisk) {
+      this(
+          nodes,
+          gateways,
+          groups,
+          nodeEnvironment,
+          gatewayEnvironment,
+          smallDisk,
+          Distribution.find());
+    }
+
+    /** The same cluster of another commit, with the JVM options of that commit's launcher. */
+    public Options ofCommit(String commit) throws IOException, InterruptedException {
+      Path lib = Path.of(OlderBuild.jars(commit));
+      Distribution other = Distribution.of(lib);
+      if (!lib.startsWith(other.root().resolve("deploy"))) {
+        throw new IllegalArgumentException(lib + " is not in the build of a checkout");
+      }
+      return new Options(
+          nodes, gateways, groups, nodeEnvironment, gatewayEnvironment, smallDisk, other);
+    }
+
     public Options withEnvironments(Map<String, String> node, Map<String, String> gateway) {
-      return new Options(nodes, gateways, groups, node, gateway, smallDisk);
+      return new Options(nodes, gateways, groups, node, gateway, smallDisk, build);
     }
 
     /** Servers that compile with the first compiler only, for tests that measure nothing. */
@@ -74,11 +106,12 @@ public final class NetworkedCluster implements AutoCloseable {
     }
 
     public Options withNodes(int count) {
-      return new Options(count, gateways, groups, nodeEnvironment, gatewayEnvironment, smallDisk);
+      return new Options(
+          count, gateways, groups, nodeEnvironment, gatewayEnvironment, smallDisk, build);
     }
 
     public Options withSmallDisk(String node) {
-      return new Options(nodes, gateways, groups, nodeEnvironment, gatewayEnvironment, node);
+      return new Options(nodes, gateways, groups, nodeEnvironment, gatewayEnvironment, node, build);
     }
   }
 
@@ -153,10 +186,10 @@ public final class NetworkedCluster implements AutoCloseable {
     List<String> command = new ArrayList<>(network.entering(id));
     // A session of its own, as quorate dev gives it: kernels share cores out by session.
     command.add("setsid");
-    command.addAll(Distribution.find().command(role, "--config", files.config(config).toString()));
+    command.addAll(options.build().command(role, "--config", files.config(config).toString()));
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.keySet().removeIf(variable -> variable.startsWith("QUORATE_"));
-    environment.putAll(Distribution.find().environment());
+    environment.putAll(options.build().environment());
     environment.put("QUORATE_PLAINTEXT", "true");
     if (role.equals("node") && !extra.containsKey(LIB)) {
       // No crash may damage a log or a snapshot, and a repair would hide one that does.
