@@ -20,7 +20,7 @@ interface BatchType<O, R> {
    * @param writes whether the operations can change data
    * @param anyReplica whether any replica may respond, and not only the leader
    * @param isLarge whether responses are so large that others must not queue behind them
-   * @param maxInFlight most batches in flight to one group; 1 keeps writes to a key in order
+   * @param maxInFlight most batches in flight to one group over a fast link
    */
   record Traits(
       boolean writes, boolean anyReplica, boolean isLarge, int maxOperations, int maxInFlight) {
@@ -30,6 +30,11 @@ interface BatchType<O, R> {
      */
     boolean isAlone() {
       return maxOperations == 1;
+    }
+
+    /** The most full batches in flight. Only those of small gets cost little memory and work. */
+    int maxFullInFlight(int pipelineDepth) {
+      return writes || isLarge || isAlone() ? maxInFlight : maxInFlight * pipelineDepth;
     }
 
     Method<Buffer, Buffer> method() {

@@ -16,6 +16,7 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.grpc.GroupLeader;
+import io.quorate.proto.pipeline.Pipeline;
 import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -30,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches the operations of one kind that one event loop has for one group. Batches in flight are
  * bounded, which is the backpressure: meanwhile operations queue for the next batch, so batches
- * size themselves. {@link BatchCoalescer} decides when to linger for a larger one. The queue is
- * fair between tenants: one with little pending goes with the next frame.
+ * size themselves. {@link BatchCoalescer} decides when to linger for a larger one. Over a slow
+ * link, a {@link Pipeline} spaces several batches instead. The queue is fair between tenants: one
+ * with little pending goes with the next frame.
  *
  * <p>Retries: a frame that was certainly not applied returns to the front of the queue, in order,
  * and goes to the presumed leader after a backoff. If it may have been applied, its writes without
@@ -82,6 +84,7 @@ final class GroupBatcher<O, R> {
       long sinceNanos,
       long queuedNanos,
       long sentNanos,
+      long work,
       boolean waits) {
     /** The time until the earliest deadline of its operations. */
     long leastLeftNanos(long now) {
@@ -105,6 +108,8 @@ final class GroupBatcher<O, R> {
   private final LoopTimer timer;
   private final GroupLeader leader;
   private final GroupSharing sharing;
+  private final GroupDelay delay;
+  private final Pipeline pipeline = new Pipeline();
   private final boolean isOfOneTenant;
   private final ResponseSizes responseSizes;
   private final Rerouter<O, R> rerouter;
@@ -120,6 +125,7 @@ final class GroupBatcher<O, R> {
   private int reportedWaiting;
   private int attempt;
   private long lastFrameNanos;
+  private long workInFlight;
   private boolean pumpDue;
   private boolean pausing;
   private boolean backingOff;
@@ -134,6 +140,7 @@ final class GroupBatcher<O, R> {
       Shared shared,
       GroupLeader leader,
       GroupSharing sharing,
+      GroupDelay delay,
       boolean isOfOneTenant,
       ResponseSizes responseSizes,
       Rerouter<O, R> rerouter) {
@@ -144,6 +151,7 @@ final class GroupBatcher<O, R> {
     this.timer = shared.timer();
     this.leader = leader;
     this.sharing = sharing;
+    this.delay = delay;
     this.isOfOneTenant = isOfOneTenant;
     this.responseSizes = responseSizes;
     this.rerouter = rerouter;
@@ -232,13 +240,25 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** One frame may be in flight; more, up to the type's limit, only if full or of a large type. */
   private boolean maySend() {
     if (backingOff || queue.size() == 0) {
       return false;
     }
-    boolean isFrameFull = traits.isLarge() || queue.size() >= traits.maxOperations();
-    return inFlight.isEmpty() || (inFlight.size() < traits.maxInFlight() && isFrameFull);
+    int depth = Pipeline.depth(tripNanos());
+    return inFlight.isEmpty()
+        || hasSlotForFullFrame(depth)
+        || (inFlight.size() < depth && workInFlight < GroupSharing.ALONE_FRAME_WORK);
+  }
+
+  /** A frame that is full, or of a large type, would gain nothing by waiting. */
+  private boolean hasSlotForFullFrame(int depth) {
+    return inFlight.size() < traits.maxFullInFlight(depth)
+        && (traits.isLarge() || queue.size() >= traits.maxOperations());
+  }
+
+  /** After a failure, nothing is pipelined, so that few writes can get an unknown outcome. */
+  private long tripNanos() {
+    return lastFailure == null ? delay.nanos(traits.anyReplica()) : 0;
   }
 
   private void pump() {
@@ -274,7 +294,7 @@ final class GroupBatcher<O, R> {
 
   /** Whether to linger; if so, a timer triggers the send. */
   private boolean pause() {
-    long nanos = traits.isAlone() || isOfOneTenant ? 0 : coalescer.pauseNanos(timer.nanoTime());
+    long nanos = pauseNanos();
     if (nanos > 0 && !pausing) {
       pausing = true;
       timer.scheduleNanos(
@@ -287,17 +307,32 @@ final class GroupBatcher<O, R> {
     return nanos > 0;
   }
 
+  private long pauseNanos() {
+    long tripNanos = tripNanos();
+    int depth = Pipeline.depth(tripNanos);
+    if (depth > 1) {
+      return hasSlotForFullFrame(depth)
+          ? 0
+          : pipeline.waitNanos(inFlight.size(), tripNanos, timer.nanoTime());
+    }
+    return traits.isAlone() || isOfOneTenant ? 0 : coalescer.pauseNanos(timer.nanoTime());
+  }
+
   private void send(List<PendingOperation<O, R>> operations) {
     long now = timer.nanoTime();
     long since = operations.get(0).sinceNanos;
     long queued = operations.get(0).queuedNanos;
     long latest = operations.get(0).deadlineNanos;
+    long work = 0;
     for (PendingOperation<O, R> pending : operations) {
+      work += pending.work;
       since = Math.min(since, pending.sinceNanos);
       queued = Math.min(queued, pending.queuedNanos);
       latest = Math.max(latest, pending.deadlineNanos);
     }
-    Frame<O, R> frame = new Frame<>(target(now), operations, since, queued, now, false);
+    Frame<O, R> frame = new Frame<>(target(now), operations, since, queued, now, work, false);
+    workInFlight += work;
+    pipeline.sent(now);
     inFlight.add(frame);
     coalescer.sent(operations.size());
     Buffer bytes = type.encode(group.groupId(), operations, shared.routing().table());
@@ -333,7 +368,13 @@ final class GroupBatcher<O, R> {
     int leftMs = (int) Math.max(1, (pending.deadlineNanos - now) / 1_000_000);
     Frame<O, R> frame =
         new Frame<>(
-            target(now), List.of(pending), pending.sinceNanos, pending.queuedNanos, now, true);
+            target(now),
+            List.of(pending),
+            pending.sinceNanos,
+            pending.queuedNanos,
+            now,
+            pending.work,
+            true);
     waiting.add(frame);
     Buffer bytes =
         Buffer.buffer(
@@ -371,6 +412,7 @@ final class GroupBatcher<O, R> {
       waiting.remove(frame);
     } else {
       inFlight.remove(frame);
+      workInFlight -= frame.work();
       long now = timer.nanoTime();
       coalescer.answered(frame.operations().size(), now - frame.sentNanos(), now);
     }
@@ -402,6 +444,8 @@ final class GroupBatcher<O, R> {
     } else if (reply instanceof Reply.Results<R> results) {
       recordTimes(frame, null, results.times());
       recordWork(frame, results.work());
+      delay.replied(
+          traits.anyReplica(), results, frame.work(), frame.sentNanos(), timer.nanoTime());
       succeeded(frame, results.results());
     }
   }

@@ -24,6 +24,7 @@ final class GroupBatchers {
   private static final class Group {
     final GroupLeader leader = new GroupLeader();
     final GroupSharing sharing = new GroupSharing();
+    final GroupDelay delay = new GroupDelay();
 
     /** The common batchers by their types, and those of one tenant by their flows. */
     final Map<Object, GroupBatcher<?, ?>> batchers = new LinkedHashMap<>();
@@ -72,6 +73,7 @@ final class GroupBatchers {
                         shared,
                         group.leader,
                         group.sharing,
+                        group.delay,
                         !isCommon,
                         sizes(type),
                         new Rerouting<>(type)));

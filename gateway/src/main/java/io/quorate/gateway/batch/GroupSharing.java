@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class GroupSharing {
   /** Bounds what the first request of a second tenant can find ahead of it. */
-  private static final long ALONE_FRAME_WORK = 32L * Work.TURN;
+  static final long ALONE_FRAME_WORK = 32L * Work.TURN;
 
   private static final long COMMON_FRAME_WORK = 2L * Work.TURN;
 

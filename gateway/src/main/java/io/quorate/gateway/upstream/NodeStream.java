@@ -117,6 +117,7 @@ final class NodeStream {
     request.headers().set(DataFrame.TIMES_HEADER, "1");
     request.headers().set(DataFrame.DETAILS_HEADER, "1");
     request.headers().set(DataFrame.WORK_HEADER, "1");
+    request.headers().set(DataFrame.TRIP_HEADER, "1");
     openedNanos = System.nanoTime();
     UpstreamDataStream made =
         new UpstreamDataStream(

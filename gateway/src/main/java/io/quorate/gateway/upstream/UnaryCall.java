@@ -33,6 +33,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   private static final CharSequence TIMES = HttpHeaders.createOptimized(DataFrame.TIMES_HEADER);
   private static final CharSequence DETAILS = HttpHeaders.createOptimized(DataFrame.DETAILS_HEADER);
   private static final CharSequence WORK = HttpHeaders.createOptimized(DataFrame.WORK_HEADER);
+  private static final CharSequence TRIP = HttpHeaders.createOptimized(DataFrame.TRIP_HEADER);
   private static final CharSequence TRAILERS = HttpHeaders.createOptimized("trailers");
 
   /** Propagates the deadline, so that a node stops working for a caller that has timed out. */
@@ -57,6 +58,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     request.putHeader(TIMES, "1");
     request.putHeader(DETAILS, "1");
     request.putHeader(WORK, "1");
+    request.putHeader(TRIP, "1");
     request.putHeader(TIMEOUT, timeoutMs + "m");
     request.exceptionHandler(ignored -> {}); // The response future reports the failure too.
     request.end(frame(message));

@@ -28,7 +28,7 @@ final class ZonedCluster implements AutoCloseable {
   static final int SHARDS = 16;
   private static final String GATEWAY = "gw1";
 
-  /** Estimates of a link, such as those of TCP, take some heartbeats to follow a longer delay. */
+  /** A leader's estimate of its links takes up to four seconds to follow a longer delay. */
   private static final long ADAPTATION_MS = 4_500;
 
   private final NetworkedCluster cluster;

@@ -58,6 +58,12 @@ final class SimulatedRaft implements FakeReplica {
     watch();
   }
 
+  /** The leaders of every other term pipeline, as they do over a slow link. */
+  @Override
+  public long quorumTripNanos() {
+    return disk.term % 2 * 12 * MS;
+  }
+
   ApplyLoop applying() {
     return applying;
   }

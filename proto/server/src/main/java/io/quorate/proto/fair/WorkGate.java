@@ -1,6 +1,7 @@
 package io.quorate.proto.fair;
 
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.pipeline.Pipeline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Further tasks wait in a fair queue for a window that all tenants share.
  *   <li>A task of more than one turn keeps its place in the window for a {@linkplain
  *       Work#pauseNanos pause} after it ends, if another tenant is sending light requests.
+ *   <li>A task that waits for the network does not use the resource. So the window grows with the
+ *       {@link Pipeline}, and the round trip does not count for the pause.
  * </ul>
  *
  * <p>Thread-safe. Tasks start outside the lock: on the submitting thread, on one that ends another
@@ -50,7 +53,8 @@ public final class WorkGate {
     void release(long work);
   }
 
-  private final long window;
+  private final int windowTurns;
+  private final LongSupplier tripNanos;
   private final long capacity;
   private final Contention contention;
   private final LongSupplier nanoTime;
@@ -68,14 +72,17 @@ public final class WorkGate {
    * @param windowTurns how many costly tasks may run at once
    * @param queuedTurns the capacity of the queue
    * @param contention the caller records all requests in it, including those that skip the gate
+   * @param tripNanos how long each task waits for the network; must not block
    */
   public WorkGate(
       int windowTurns,
       int queuedTurns,
       Contention contention,
+      LongSupplier tripNanos,
       LongSupplier nanoTime,
       Scheduler scheduler) {
-    this.window = (long) windowTurns * Work.TURN;
+    this.windowTurns = windowTurns;
+    this.tripNanos = tripNanos;
     this.capacity = (long) queuedTurns * Work.TURN;
     this.contention = contention;
     this.nanoTime = nanoTime;
@@ -171,12 +178,14 @@ public final class WorkGate {
   }
 
   private synchronized @Nullable Task nextOrStop() {
-    Task next = windowWork < window ? queue.poll() : null;
+    long slotWork = (long) Work.TURN * Pipeline.depth(tripNanos.getAsLong());
+    Task next = windowWork < windowTurns * slotWork ? queue.poll() : null;
     if (next == null) {
       isDraining = false;
     } else {
       queuedWork -= next.countedWork();
-      windowWork += next.heldWork();
+      next.heldWork = Math.min(next.estimate, slotWork);
+      windowWork += next.heldWork;
     }
     return next;
   }
@@ -204,7 +213,7 @@ public final class WorkGate {
         unqueuedWork.computeIfPresent(
             task.tenantId, (id, held) -> held == task.estimate ? null : held - task.estimate);
       } else {
-        windowWork -= task.heldWork();
+        windowWork -= task.heldWork;
         queue.correct(task.tenantId, work - task.estimate);
       }
     }
@@ -220,6 +229,7 @@ public final class WorkGate {
     final AtomicBoolean isReleased = new AtomicBoolean();
     boolean isUnqueued;
     long startedNanos;
+    long heldWork;
 
     Task(int tenantId, long estimate, long deadlineNanos, Consumer<Permit> start, Runnable reject) {
       this.tenantId = tenantId;
@@ -227,10 +237,6 @@ public final class WorkGate {
       this.deadlineNanos = deadlineNanos;
       this.start = start;
       this.reject = reject;
-    }
-
-    long heldWork() {
-      return Math.min(estimate, Work.TURN);
     }
 
     long countedWork() {
@@ -260,10 +266,10 @@ public final class WorkGate {
     }
 
     private long pauseMs(long work) {
+      long usedNanos = Math.max(0, nanoTime.getAsLong() - startedNanos - tripNanos.getAsLong());
       // A neighbour that waits for this task sends nothing more, so the task's start counts.
       return contention.hasLightNeighbour(tenantId, startedNanos)
-          ? TimeUnit.NANOSECONDS.toMillis(
-              Work.pauseNanos(work, nanoTime.getAsLong() - startedNanos))
+          ? TimeUnit.NANOSECONDS.toMillis(Work.pauseNanos(work, usedNanos))
           : 0;
     }
   }

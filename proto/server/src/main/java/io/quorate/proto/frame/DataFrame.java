@@ -40,6 +40,9 @@ public enum DataFrame {
   /** A caller that sends this header gets a {@link WorkReport} in replies. */
   public static final String WORK_HEADER = "quorate-work";
 
+  /** A caller that also sends this header gets {@link WorkReport#quorumTripMicros}. */
+  public static final String TRIP_HEADER = "quorate-trip";
+
   private static final DataFrame[] ALL = values();
 
   private final int number;

@@ -19,8 +19,9 @@ import java.util.function.Function;
  * patience = 129 patienceMs:varint
  * wait     = 128 waitMs:varint
  * response = version:u8=1 (0 count:varint outcome{count} | 255 count:varint outcome{count} times
- *            | 254 count:varint outcome{count} (0 | 1 times) isShared:u8 work:varint{count}
+ *            | 254 count:varint outcome{count} (0 | 1 times) state work:varint{count}
  *            | error:u8 detail:string leader:string)
+ * state    = isShared:u8 | (2 + isShared):u8 quorumTripMicros:varint
  * outcome  = see {@link Outcomes}
  * times    = total:varint queued:varint logged:varint applied:varint, for callers that ask for them
  * </pre>

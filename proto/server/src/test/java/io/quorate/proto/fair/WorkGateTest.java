@@ -22,12 +22,14 @@ final class WorkGateTest {
   private final PriorityQueue<Timer> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timer::dueMs));
   private long nowMs;
+  private long tripMs;
   private final Contention contention = new Contention();
   private final WorkGate gate =
       new WorkGate(
           1,
           64,
           contention,
+          () -> tripMs * 1_000_000,
           () -> nowMs * 1_000_000,
           (delayMs, task) -> timers.add(new Timer(nowMs + delayMs, task)));
   private final Deque<WorkGate.Permit> running = new ArrayDeque<>();
@@ -77,6 +79,31 @@ final class WorkGateTest {
     contention.saw(QUIET, Work.OPERATION, 0);
     submit(BUSY, Work.TURN / 4, 100);
     assertThat(started).as("its own turn, and the window").hasSize(8);
+  }
+
+  @Test
+  void theWindowGrowsWithTheRoundTrip() {
+    tripMs = 80;
+    contention.saw(QUIET, Work.OPERATION, 0);
+
+    submit(BUSY, Work.TURN, 20);
+
+    assertThat(started).as("its own turn, and the window").hasSize(9);
+  }
+
+  @Test
+  void aLargeTaskRunsAloneAndItsPauseLeavesOutTheRoundTrip() {
+    tripMs = 80;
+    contention.saw(QUIET, Work.OPERATION, 0);
+    submit(BUSY, 9L * Work.TURN, 2);
+
+    advance(90);
+    running.remove().release(9L * Work.TURN);
+
+    advance(19);
+    assertThat(started).hasSize(1);
+    advance(1);
+    assertThat(started).hasSize(2);
   }
 
   @Test

@@ -98,7 +98,12 @@ public final class Group implements AutoCloseable {
     this.machine = machine;
     this.clock = clock;
     this.load = new TenantOperations(clock::nanoTime);
-    this.work = new GroupWork(clock, load, memory.account(MemoryUse.WRITES, replica.groupId()));
+    this.work =
+        new GroupWork(
+            clock,
+            load,
+            memory.account(MemoryUse.WRITES, replica.groupId()),
+            replica::quorumTripNanos);
     this.deletions = new DeletionBudget(machine::deletions, clock::nanoTime);
     this.proposer =
         new Proposer(

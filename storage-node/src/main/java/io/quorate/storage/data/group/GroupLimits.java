@@ -6,8 +6,8 @@ import io.quorate.proto.op.Limits;
  * Bounds of one group's queues and replies, which apply backpressure: a request that finds its
  * queue full is rejected as overloaded.
  *
- * @param entriesInFlight the maximum number of log entries in flight; a second or later one is
- *     proposed only when it is large
+ * @param entriesInFlight the maximum number of log entries in flight to a near quorum; a second or
+ *     later one is proposed only when it is large
  * @param entryOperations the maximum number of operations batched into one entry
  * @param entryBytes the maximum number of bytes batched into one entry
  * @param queuedOperations capacity of the write queue in operations

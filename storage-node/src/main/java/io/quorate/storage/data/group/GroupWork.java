@@ -12,6 +12,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Shares one replica's {@link Work} between tenants. It estimates each frame, paces those that may
@@ -38,18 +39,25 @@ public final class GroupWork implements AutoCloseable {
   private final WorkGate log;
   private final WorkGate readThreads;
 
-  GroupWork(GroupClock clock, TenantOperations load, MemoryAccount queuedWrites) {
+  GroupWork(
+      GroupClock clock,
+      TenantOperations load,
+      MemoryAccount queuedWrites,
+      LongSupplier quorumTripNanos) {
     this.clock = clock;
     this.load = load;
     this.queuedWrites = queuedWrites;
-    this.log = newGate(1, QUEUED_WRITE_TURNS);
+    this.log = newGate(1, QUEUED_WRITE_TURNS, quorumTripNanos);
     this.readThreads =
-        newGate(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), QUEUED_READ_TURNS);
+        newGate(
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+            QUEUED_READ_TURNS,
+            quorumTripNanos);
   }
 
-  private WorkGate newGate(int windowTurns, int queuedTurns) {
+  private WorkGate newGate(int windowTurns, int queuedTurns, LongSupplier tripNanos) {
     return new WorkGate(
-        windowTurns, queuedTurns, contention, clock::nanoTime, clock.timer()::after);
+        windowTurns, queuedTurns, contention, tripNanos, clock::nanoTime, clock.timer()::after);
   }
 
   public WorkEstimates estimates() {

@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * <p>Each entry passes through several threads on every replica, a fixed cost of about a dozen
  * operations, while queueing adds latency. So one entry is in flight and new writes are batched for
  * the next; more are pipelined only when the batch is large enough. Each completed entry triggers
- * the next: an idle group adds no delay and a busy one fills its entries, without a timer. A
- * request is never split, so its operations keep their order; {@link WriteQueue} orders the
- * requests.
+ * the next: an idle group adds no delay and a busy one fills its entries, without a timer. With a
+ * distant quorum, a {@link QuorumPipeline} admits further entries. A request is never split, so its
+ * operations keep their order; {@link WriteQueue} orders the requests.
  *
- * <p>Thread-safe. Entries are built and proposed outside the lock, by the submitting thread or by
- * the one that completes an entry, which is the apply thread.
+ * <p>Thread-safe. Entries are built and proposed outside the lock, by the submitting thread, by the
+ * timer, or by the one that completes an entry, which is the apply thread.
  */
 final class Proposer {
   private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
@@ -49,6 +49,9 @@ final class Proposer {
   private final Set<EntryInFlight> inFlight = new LinkedHashSet<>();
   private int entries; // dequeued and not yet completed; inFlight lags behind it
   private long workInFlight;
+  private final QuorumPipeline pipeline;
+  private int unproposed; // dequeued and not yet passed to Raft
+
   private final Set<Hold> holds = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
   private final DeletionBudget deletions;
@@ -84,6 +87,7 @@ final class Proposer {
     this.clock = clock;
     this.deletions = deletions;
     this.queue = new WriteQueue(limits, memory);
+    this.pipeline = new QuorumPipeline(replica, clock, this::sendNext);
   }
 
   void observeWith(EntryObserver observer) {
@@ -149,6 +153,14 @@ final class Proposer {
     send(next);
   }
 
+  private void sendNext() {
+    Batch next;
+    synchronized (this) {
+      next = takeNext();
+    }
+    send(next);
+  }
+
   synchronized int queuedOperations() {
     return queue.operations();
   }
@@ -159,6 +171,8 @@ final class Proposer {
       return Batch.NONE;
     }
     entries++;
+    unproposed++;
+    pipeline.sent();
     List<QueuedCommands> batch = queue.take(work.isShared() ? SHARED_WORK : Long.MAX_VALUE);
     workInFlight += workOf(batch);
     LimitDeletions limit = deletions.limitOf(batch);
@@ -175,18 +189,32 @@ final class Proposer {
   }
 
   private boolean mayPropose() {
-    return entries == 0
-        || (!isLimited
-            && entries < limits.entriesInFlight()
-            && (workInFlight < SHARED_WORK || !work.isShared())
-            && (queue.operations() >= limits.entryOperations() / WORTHWHILE_PART
-                || queue.bytes() >= limits.entryBytes() / WORTHWHILE_PART));
+    if (entries == 0) {
+      return true;
+    }
+    if (isLimited || (workInFlight >= SHARED_WORK * pipeline.depth() && work.isShared())) {
+      return false;
+    }
+    boolean isWorthwhile =
+        queue.operations() >= limits.entryOperations() / WORTHWHILE_PART
+            || queue.bytes() >= limits.entryBytes() / WORTHWHILE_PART;
+    // A small entry must not overtake one that another thread is still building.
+    return (isWorthwhile && entries < limits.entriesInFlight())
+        || (unproposed == 0 && pipeline.admits(entries));
   }
 
-  private void send(Batch batch) {
-    if (batch.requests().isEmpty()) {
-      return;
+  private void send(Batch first) {
+    Batch batch = first;
+    while (!batch.requests().isEmpty()) {
+      propose(batch);
+      synchronized (this) {
+        unproposed--;
+        batch = pipeline.depth() > 1 ? takeNext() : Batch.NONE;
+      }
     }
+  }
+
+  private void propose(Batch batch) {
     GroupClock.Stamp stamp = clock.now();
     EntryBuilder.Built built = build(batch, stamp.ms());
     EntryInFlight entry =

@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Batches linearizable reads into read-index rounds: while one round is in flight, new reads queue
- * for the next. A read is only served by a round that began after it arrived, which makes it
- * linearizable. Thread-safe; reads are started on the thread that ends their round.
+ * for the next. With a distant quorum, a {@link QuorumPipeline} lets rounds overlap. A read is only
+ * served by a round that began after it arrived, which makes it linearizable. Thread-safe; reads
+ * are started on the thread that ends their round.
  */
 final class ReadRounds {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRounds.class);
@@ -54,8 +55,9 @@ final class ReadRounds {
   // Guarded by this.
   private List<Waiting> gathering = new ArrayList<>();
   private int gatheringReads;
+  private final QuorumPipeline pipeline;
   private @Nullable Round current;
-  // The current round and the overdue ones, until they complete.
+  // The current round and the earlier ones, until they complete.
   private final Set<Round> inFlight = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
 
@@ -68,6 +70,7 @@ final class ReadRounds {
     this.limits = limits;
     this.clock = clock;
     this.ready = ready;
+    this.pipeline = new QuorumPipeline(replica, clock, this::beginNext);
   }
 
   void submit(Waiting waiting) {
@@ -79,9 +82,7 @@ final class ReadRounds {
       if (refused == null) {
         gathering.add(waiting);
         gatheringReads += waiting.reads();
-        if (current == null || current.isOverdue(limits.roundTimeoutMs())) {
-          start = next();
-        }
+        start = next();
       }
     }
     if (refused != null) {
@@ -111,16 +112,32 @@ final class ReadRounds {
     open.forEach(round -> round.fail(code, detail));
   }
 
+  /** Returns the round for the queued reads, if it may begin; under the lock. */
   private @Nullable Round next() {
-    if (gathering.isEmpty()) {
-      current = null;
-    } else {
-      current = new Round(gathering);
-      inFlight.add(current);
-      gathering = new ArrayList<>();
-      gatheringReads = 0;
+    if (gathering.isEmpty() || !mayBegin()) {
+      return null;
     }
-    return current;
+    Round round = new Round(gathering);
+    current = round;
+    inFlight.add(round);
+    pipeline.sent();
+    gathering = new ArrayList<>();
+    gatheringReads = 0;
+    return round;
+  }
+
+  private boolean mayBegin() {
+    return current == null
+        || current.isOverdue(limits.roundTimeoutMs())
+        || pipeline.admits(inFlight.size());
+  }
+
+  private void beginNext() {
+    Round start;
+    synchronized (this) {
+      start = next();
+    }
+    begin(start);
   }
 
   private void begin(@Nullable Round round) {
@@ -137,12 +154,13 @@ final class ReadRounds {
 
   /** Starts the next round; called before the reads of this one run. */
   private void ended(Round round) {
-    Round start = null;
+    Round start;
     synchronized (this) {
       inFlight.remove(round);
       if (current == round) {
-        start = next();
+        current = null;
       }
+      start = next();
     }
     begin(start);
   }

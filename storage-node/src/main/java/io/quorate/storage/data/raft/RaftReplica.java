@@ -42,6 +42,11 @@ public interface RaftReplica extends AutoCloseable {
     readIndex(callback);
   }
 
+  /**
+   * The network's round trip from this leader to its nearest quorum; 0 if unknown. Never blocks.
+   */
+  long quorumTripNanos();
+
   /** Whether this replica is the leader and has applied an entry of its own term. */
   boolean isLeader();
 

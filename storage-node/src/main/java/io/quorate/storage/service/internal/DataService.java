@@ -84,7 +84,7 @@ public final class DataService implements Service {
           int patienceMs = WriteFrames.readPatience(frame);
           WriteFrames.Request request = WriteFrames.readRequest(frame);
           Group group = serving(request.groupId());
-          pending.began(request.operations().size());
+          pending.began(group, request.operations().size());
           if (request.waitMs() == 0) {
             group.write(request.operations(), patienceMs, pending);
           } else {
@@ -115,7 +115,7 @@ public final class DataService implements Service {
             throw new MalformedException("a watch frame asks for changes, once");
           }
           Group group = serving(request.groupId());
-          pending.began(request.operations().size());
+          pending.began(group, request.operations().size());
           if (request.waitMs() == 0) {
             group.read(request, patienceMs, pending);
           } else {
@@ -139,6 +139,7 @@ public final class DataService implements Service {
     private final int usualBytes;
     private BiConsumer<Reply<T>, ByteWriter> writer;
     private long beganNanos;
+    private long quorumTripNanos;
     private int operations;
 
     PendingReply(
@@ -168,7 +169,8 @@ public final class DataService implements Service {
       }
     }
 
-    void began(int count) {
+    void began(Group group, int count) {
+      quorumTripNanos = group.replica().quorumTripNanos();
       operations = count;
       beganNanos = meters.began();
     }
@@ -189,7 +191,7 @@ public final class DataService implements Service {
     @Override
     public void accept(Reply<T> reply) {
       long micros = (System.nanoTime() - beganNanos) / 1_000;
-      Reply<T> known = format.hasWork() ? reply : reply.withoutWork();
+      Reply<T> known = format.withReport(reply, quorumTripNanos);
       send(format.hasTimes() ? known.within(micros) : known.withoutTimes());
       meters.answered(beganNanos, operationsOf(reply));
     }

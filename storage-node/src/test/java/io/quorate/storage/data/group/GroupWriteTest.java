@@ -62,7 +62,8 @@ class GroupWriteTest {
             new GroupWork(
                 new GroupClock(0, () -> 0, () -> 0),
                 new TenantOperations(() -> 0),
-                MemoryBudget.ofHeap().account(MemoryUse.WRITES)),
+                MemoryBudget.ofHeap().account(MemoryUse.WRITES),
+                () -> 0),
             0,
             reply -> {});
     Map<Integer, Long> bill = new HashMap<>();

@@ -5,6 +5,11 @@ import java.nio.file.Path;
 /** A replica for tests: a voter that never copies a snapshot, and whose snapshots are intact. */
 public interface FakeReplica extends RaftReplica {
   @Override
+  default long quorumTripNanos() {
+    return 0;
+  }
+
+  @Override
   default boolean isLearner() {
     return false;
   }

@@ -41,6 +41,7 @@ public final class LocalReplica implements FakeReplica {
   public volatile @Nullable Rejection rejection;
   public volatile boolean leader = true;
   public volatile boolean isCatchingUp;
+  public volatile long quorumTripNanos;
   public volatile @Nullable String leaderId = "n1";
   private volatile @Nullable Throwable error;
   private volatile long term;
@@ -114,6 +115,11 @@ public final class LocalReplica implements FakeReplica {
     if (!hold) {
       answer(callback);
     }
+  }
+
+  @Override
+  public long quorumTripNanos() {
+    return quorumTripNanos;
   }
 
   private void answer(ReadCallback callback) {

@@ -36,6 +36,19 @@ final class ReplyFormatTest {
   }
 
   @Test
+  void onlyACallerThatRequestsTheRoundTripGetsIt() {
+    Reply<Outcome> reply = new Reply.Results<>(List.of(), null, new WorkReport(true, new long[0]));
+    ReplyFormat older = ReplyFormat.of(DataFrame.WORK_HEADER::equals);
+    assertThat(older.withReport(reply, 90_000)).isEqualTo(reply);
+
+    Reply<Outcome> withTrip = ReplyFormat.of(header -> true).withReport(reply, 90_000);
+    ByteWriter out = new ByteWriter(64);
+    WriteFrames.writeReply(withTrip, out);
+    assertThat(out.toByteArray()).containsExactly(1, 254, 0, 0, 3, 90);
+    assertThat(WriteFrames.readReply(out.toByteArray())).isEqualTo(withTrip);
+  }
+
+  @Test
   void workFollowsTheResultsInFixedBytes() {
     Reply<Outcome> reply =
         new Reply.Results<>(

@@ -22,6 +22,7 @@ final class FollowerProgress {
   private final ConcurrentMap<String, Long> heartbeatNanos = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, String> snapshotUris = new ConcurrentHashMap<>();
   private final Set<String> toProbe = ConcurrentHashMap.newKeySet();
+  private final QuorumTrip quorumTrip = new QuorumTrip();
 
   /**
    * @param matchIndex the follower's log durably matches the leader's up to this index
@@ -161,6 +162,10 @@ final class FollowerProgress {
   /** The followers that have replied in any term. */
   Set<String> nodeIds() {
     return Set.copyOf(positions.keySet());
+  }
+
+  QuorumTrip quorumTrip() {
+    return quorumTrip;
   }
 
   void forget(String nodeId) {

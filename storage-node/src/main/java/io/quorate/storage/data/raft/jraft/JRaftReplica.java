@@ -158,6 +158,11 @@ final class JRaftReplica implements RaftReplica {
     readIndex(callback, true);
   }
 
+  @Override
+  public long quorumTripNanos() {
+    return progress.quorumTrip().nanos(System.nanoTime());
+  }
+
   private void readIndex(ReadCallback callback, boolean mayFollow) {
     Executor elsewhere = ReplicationExecutor.threads();
     ReadRound round = new ReadRound(callback, waiters, elsewhere);

@@ -222,7 +222,7 @@ final class TransportRpcClient implements RpcClient {
       this.lastIndex = previousIndex + request.getEntriesCount();
       this.isHeartbeat = RaftMessage.isHeartbeat(request);
       this.committedIndex = request.getCommittedIndex();
-      this.sentNanos = isHeartbeat ? System.nanoTime() : 0;
+      this.sentNanos = System.nanoTime();
       this.lastSnapshot = progress.lastSnapshot(nodeId);
       this.callback = callback;
       if (isHeartbeat) {
@@ -258,6 +258,9 @@ final class TransportRpcClient implements RpcClient {
         return;
       }
       progress.accepted(nodeId, term, lastIndex);
+      if (!learners.test(nodeId)) {
+        progress.quorumTrip().replied(nodeId, sentNanos, System.nanoTime());
+      }
       if (isHeartbeat) {
         // A follower of an earlier version does not say: its log counts as applied.
         long applied = AppliedIndexField.read(response).orElse(committedIndex);
