@@ -8,6 +8,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
@@ -261,19 +262,29 @@ final class SimulatedNode {
     return replica == null || replica.group().machine().failure() != null ? null : replica.group();
   }
 
+  /** Without timings, the seed alone decides whether a gateway pipelines. */
+  private <T> Reply<T> withQuorumTrip(Reply<T> reply) {
+    if (reply instanceof Reply.Results<T> done && done.work() != null) {
+      long micros = world.quorumTripNanos() / 1_000;
+      return new Reply.Results<>(
+          done.results(), null, new WorkReport(done.work().isShared(), done.work().work(), micros));
+    }
+    return reply;
+  }
+
   private Buffer writeReply(Reply<Outcome> reply) {
     world.require(
         !(reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.INTERNAL),
         Invariant.NOTHING_ELSE_IS_THROWN,
         reply::toString);
     ByteWriter out = new ByteWriter(256);
-    WriteFrames.writeReply(reply, out);
+    WriteFrames.writeReply(withQuorumTrip(reply), out);
     return Buffer.buffer(out.toByteArray());
   }
 
-  private static Buffer readReply(Reply<ReadResult> reply) {
+  private Buffer readReply(Reply<ReadResult> reply) {
     ByteWriter out = new ByteWriter(512);
-    ReadFrames.writeReply(reply, out);
+    ReadFrames.writeReply(withQuorumTrip(reply), out);
     return Buffer.buffer(out.toByteArray());
   }
 }

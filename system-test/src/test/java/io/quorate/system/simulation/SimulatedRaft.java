@@ -58,10 +58,9 @@ final class SimulatedRaft implements FakeReplica {
     watch();
   }
 
-  /** The leaders of every other term pipeline, as they do over a slow link. */
   @Override
   public long quorumTripNanos() {
-    return disk.term % 2 * 12 * MS;
+    return site.world().quorumTripNanos();
   }
 
   ApplyLoop applying() {

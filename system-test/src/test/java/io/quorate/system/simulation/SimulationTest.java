@@ -48,6 +48,18 @@ final class SimulationTest {
     runSeeds(FROM + SEEDS, 30L * SEEDS);
   }
 
+  @Test
+  @SlowTest
+  @Tag(Suite.CONTROL)
+  void noInvariantBreaksWithPipelining() {
+    for (int i = 0; i < SEEDS / 4; i++) {
+      long seed = World.FIRST_PIPELINED_SEED + i;
+      boolean hasTransactions = i % 4 == 3;
+      assertThat(Simulation.run(seed, Mistake.NONE, hasTransactions, home, null).history())
+          .isNotEmpty();
+    }
+  }
+
   private void runSeeds(long from, long count) {
     long started = System.nanoTime();
     long steps = 0;

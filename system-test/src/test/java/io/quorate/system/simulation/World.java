@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class World {
   static final long MS = 1_000_000;
 
+  /** From this seed on, leaders and gateways pipeline their batches, as over a slow link. */
+  static final long FIRST_PIPELINED_SEED = 1_000_000;
+
   /** The first invariant that was seen broken. */
   record Breach(Invariant invariant, String detail, long atNanos) {}
 
@@ -48,6 +51,10 @@ final class World {
 
   long seed() {
     return seed;
+  }
+
+  long quorumTripNanos() {
+    return seed >= FIRST_PIPELINED_SEED ? 12 * MS : 0;
   }
 
   long nowNanos() {
