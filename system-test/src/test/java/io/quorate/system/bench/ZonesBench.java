@@ -4,6 +4,7 @@ import io.quorate.system.bench.neighbours.CostlyNeighbour;
 import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.ResultTable;
 import io.quorate.system.harness.net.FaultTools;
+import io.quorate.system.harness.net.Network;
 import io.quorate.system.harness.net.NetworkedCluster;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -73,7 +74,7 @@ final class ZonesBench extends Benchmark {
     if (!missing.isEmpty()) {
       throw new IOException("delayed links need " + String.join(", ", missing));
     }
-    try (NetworkedCluster servers = NetworkedCluster.start("zones", options());
+    try (NetworkedCluster servers = NetworkedCluster.start("zones", options(), Network::useCubic);
         ZonedCluster cluster = new ZonedCluster(servers)) {
       if (needsEtcd()) {
         compare(cluster);

@@ -63,7 +63,17 @@ final class DelayLine {
     TunDevice made = new TunDevice(device);
     tun = made;
     Tools.run("ip", "link", "set", device, "netns", router);
-    Tools.run("ip", "-n", router, "link", "set", device, "up");
+    // The default queue would lose the packets of a burst before the reader gets a core.
+    Tools.run(
+        "ip",
+        "-n",
+        router,
+        "link",
+        "set",
+        device,
+        "txqueuelen",
+        String.valueOf(MOST_WAITING),
+        "up");
     Tools.run("ip", "-n", router, "route", "add", "default", "dev", device, "table", TABLE);
     reader = start("delay-line-reader", () -> readAll(made));
     writer = start("delay-line-writer", () -> writeAll(made));

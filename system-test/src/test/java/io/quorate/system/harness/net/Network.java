@@ -155,6 +155,21 @@ public final class Network implements AutoCloseable {
     return List.of("nsenter", "--net=/run/netns/" + namespace(host));
   }
 
+  /**
+   * Gives the hosts' later connections CUBIC, which is the default of Linux. After a link has
+   * become slower, BBR would keep the window of the old round trip for ten seconds.
+   */
+  public void useCubic() throws IOException, InterruptedException {
+    for (String host : addresses.keySet()) {
+      Tools.script(
+          "route change default via " + subnet + "1 congctl cubic\n",
+          "ip",
+          "-n",
+          namespace(host),
+          "-batch");
+    }
+  }
+
   /** Drops a share of the packets of these links. */
   public void drop(Set<Link> links, int percent) throws IOException, InterruptedException {
     rules.drop(links, percent);

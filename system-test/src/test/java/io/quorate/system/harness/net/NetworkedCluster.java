@@ -137,6 +137,17 @@ public final class NetworkedCluster implements AutoCloseable {
   /** Starts a cluster on an empty directory; returns when every group serves. */
   public static NetworkedCluster start(String name, Options options)
       throws IOException, InterruptedException {
+    return start(name, options, network -> {});
+  }
+
+  /** Changes a network before any process uses it. */
+  public interface NetworkSetup {
+    void apply(Network network) throws IOException, InterruptedException;
+  }
+
+  /** The same on a changed network. */
+  public static NetworkedCluster start(String name, Options options, NetworkSetup setup)
+      throws IOException, InterruptedException {
     Path data = Distribution.find().workDirectory(name);
     SmallDisk.unmountBelow(data);
     Distribution.deleteTree(data);
@@ -145,6 +156,7 @@ public final class NetworkedCluster implements AutoCloseable {
     NetworkedCluster cluster = new NetworkedCluster(data, options, Network.create(hosts));
     Runtime.getRuntime().addShutdownHook(cluster.reaper);
     try {
+      setup.apply(cluster.network);
       cluster.launch();
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException | Error e) {
