@@ -69,7 +69,7 @@ final class AgeBench extends BenchmarkCommand {
     if (command.findOption("--write").<Boolean>getValue()) {
       String image = "images/" + mark + ".svg";
       Files.writeString(Distribution.find().root().resolve("docs").resolve(image), results.svg());
-      text = "![A chart of each figure in the following table](../" + image + ")\n\n" + text;
+      text = "![A chart of each figure](../" + image + ")\n\n" + text;
     }
     page.publish(mark, text);
     return results.judge();

@@ -5,24 +5,21 @@ import static io.quorate.system.harness.ResultTable.cell;
 import io.quorate.system.harness.ResultTable;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The figures of a finished run. The first system is Quorate. */
 public final class AgeResults {
+  private static final double LISTED_GROWTH = 1.1;
+
   private final List<AgeingSystem> systems;
 
   AgeResults(List<AgeingSystem> systems) {
     this.systems = List.copyOf(systems);
   }
 
+  /** The figures that have grown by more than a tenth. The charts show all of them. */
   public ResultTable table() {
     ResultTable table =
-        new ResultTable(
-            row(
-                "Figure",
-                IntStream.rangeClosed(1, Trend.TENTHS).mapToObj(Integer::toString),
-                "Last to first"));
+        new ResultTable("Figure that grows", "First tenth", "Last tenth", "Last to first");
     for (AgeingSystem system : systems) {
       String suffix = system.equals(systems.get(0)) ? "" : " (" + system.name() + ")";
       table.note(
@@ -30,19 +27,17 @@ public final class AgeResults {
       system
           .trends()
           .forEach(
-              (title, trend) ->
+              (title, trend) -> {
+                if (trend.lastToFirst() > LISTED_GROWTH) {
                   table.add(
-                      row(
-                          title + suffix,
-                          trend.values().mapToObj(Trend::format),
-                          cell("%.2f ×", trend.lastToFirst()))));
+                      title + suffix,
+                      Trend.format(trend.at(1)),
+                      Trend.format(trend.at(Trend.TENTHS)),
+                      cell("%.2f ×", trend.lastToFirst()));
+                }
+              });
     }
     return table;
-  }
-
-  private static String[] row(String first, Stream<String> tenths, String last) {
-    return Stream.concat(Stream.concat(Stream.of(first), tenths), Stream.of(last))
-        .toArray(String[]::new);
   }
 
   public String svg() {
