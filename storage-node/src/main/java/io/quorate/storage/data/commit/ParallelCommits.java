@@ -154,6 +154,7 @@ final class ParallelCommits {
     return wait.whenComplete((now, error) -> cancel.run());
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // Waits are compared by identity.
   private synchronized QuorateException giveUp(int tenantId, CompletableFuture<Boolean> wait) {
     TenantCommits tenant = tenants.getOrDefault(tenantId, new TenantCommits());
     tenant.waits.remove(wait);

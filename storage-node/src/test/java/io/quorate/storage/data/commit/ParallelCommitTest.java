@@ -108,10 +108,7 @@ class ParallelCommitTest {
   }
 
   private void electNewLeader() {
-    home.electAgain(
-        () -> {
-          home.entryTerm++;
-        });
+    home.electAgain(() -> home.entryTerm = 2);
     // Only now, so that the deposed leader has dropped its confirm.
     Await.until(() -> cluster.calls.stream().anyMatch(call -> call.getCommand().hasFence()));
     home.rejection = null;
