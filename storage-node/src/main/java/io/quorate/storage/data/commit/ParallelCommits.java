@@ -54,7 +54,7 @@ final class ParallelCommits {
      */
     final Map<Long, Decision> decisions = new LinkedHashMap<>();
 
-    /** Attempts that wait until nothing is left to confirm; their admission bounds them. */
+    /** Attempts that wait until no commit is left to confirm; their admission bounds them. */
     final Set<CompletableFuture<Boolean>> waits = new LinkedHashSet<>();
 
     int decides;
@@ -217,19 +217,21 @@ final class ParallelCommits {
         abandoned.add(stage.getId());
       }
     }
-    tenant.isConfirming =
-        term != 0 && !(inDoubt.isEmpty() && decisions.isEmpty() && abandoned.isEmpty());
-    if (!tenant.isConfirming) {
-      tenant.waits.forEach(wait -> actions.add(() -> end(wait, term)));
-      tenant.waits.clear();
-    } else if (inDoubt.isEmpty()) {
+    boolean mayCommit = !inDoubt.isEmpty() || !decisions.isEmpty();
+    tenant.isConfirming = term != 0 && (mayCommit || !abandoned.isEmpty());
+    if (tenant.isConfirming && inDoubt.isEmpty()) {
       CommitCommand.Confirm.Builder confirm =
           CommitCommand.Confirm.newBuilder().addAllAborts(abandoned);
       decisions.forEach(decision -> confirm.addCommits(decision.record()));
       actions.add(
           () -> propose(tenantId, CompletableFuture.completedStage(confirm.build()), decisions));
-    } else {
+    } else if (tenant.isConfirming) {
       actions.add(() -> propose(tenantId, recovery.verdictOn(tenantId, inDoubt), List.of()));
+    }
+    if (term == 0 || !mayCommit) {
+      // They follow the aborts in the log. Waiting for those could last as long as new ones arrive.
+      tenant.waits.forEach(wait -> actions.add(() -> end(wait, term)));
+      tenant.waits.clear();
     }
   }
 

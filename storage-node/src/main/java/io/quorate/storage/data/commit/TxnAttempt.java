@@ -40,6 +40,7 @@ final class TxnAttempt {
   private final TxnPlan plan;
   private final int tenantId;
   private boolean mayBeCommitted;
+  private Runnable leaveQueue = () -> {};
 
   /**
    * Creates an attempt.
@@ -65,11 +66,17 @@ final class TxnAttempt {
    * Completes with an outcome, and with the record too if this attempt is committed.
    *
    * @param hasMetLock whether an earlier attempt at the transaction has yielded
+   * @param ended is run when the attempt can no longer decide, and discards a stage that is left
    */
-  CompletionStage<TxnReply> run(boolean hasMetLock) {
-    return commit(!hasMetLock && prepares.expectsNoWait())
+  CompletionStage<TxnReply> run(boolean hasMetLock, Runnable ended) {
+    return parallel
+        .afterRecovery(tenantId, prepares.leftMs())
+        .thenCompose(now -> commit(!hasMetLock && prepares.expectsNoWait()))
         .whenComplete(
             (reply, error) -> {
+              // First, because a recall or a queued retry would take the stage for a commit.
+              ended.run();
+              leaveQueue.run();
               if (!mayBeCommitted) {
                 prepares.abort();
               }
@@ -87,10 +94,8 @@ final class TxnAttempt {
       GroupPart part = plan.partOf(plan.home());
       LockQueue.Ticket ticket = group.locks().enter(waitOf(LockWait.Kind.STAGE, part));
       if (ticket.turn().toCompletableFuture().isDone()) {
-        return ticket
-            .turn()
-            .thenCompose(now -> commitInParallel(part))
-            .whenComplete((reply, error) -> ticket.leave());
+        leaveQueue = ticket::leave;
+        return commitInParallel(part);
       }
       ticket.leave();
     }

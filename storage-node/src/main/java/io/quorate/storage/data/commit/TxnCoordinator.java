@@ -166,11 +166,10 @@ public final class TxnCoordinator implements Coordinator {
     PreparePhase prepares = new PreparePhase(group, peers, suspects, plan, id, term, slot);
     TxnAttempt attempt =
         new TxnAttempt(group, peers, parallel, prepares, () -> proceed(Set.of(tenantId)));
-    return parallel
-        .afterRecovery(tenantId, slot.leftMs())
-        .thenCompose(now -> attempt.run(hasMetLock))
-        .whenComplete(
-            (reply, error) -> {
+    return attempt
+        .run(
+            hasMetLock,
+            () -> {
               undecided.remove(id);
               parallel.proceed(tenantId);
             })

@@ -9,7 +9,9 @@ import static io.quorate.storage.data.commit.TxnCluster.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.TxnCall;
+import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
@@ -29,6 +31,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -61,10 +66,29 @@ class ParallelCommitTest {
   }
 
   private CompletableFuture<Outcome> addOnce() {
-    return cluster.write(
-        Operation.Idempotent.of(
-            RequestId.of(SPREAD, "once", 0), cluster.operation(SPREAD, ADD_TO_ALL)),
-        WAIT_MS);
+    return cluster.write(once(ADD_TO_ALL), WAIT_MS);
+  }
+
+  private Operation once(Txn txn) {
+    return Operation.Idempotent.of(RequestId.of(SPREAD, "once", 0), cluster.operation(SPREAD, txn));
+  }
+
+  private TxnPlan planOf(Operation operation) {
+    return new TxnPlan(new Command.Data(operation), cluster.routing());
+  }
+
+  private CompletionStage<TxnReply> step(String groupId, CommitCommand.Builder step) {
+    return cluster.group(groupId).step(Command.CommitStep.of(step.setTenantId(SPREAD).build()));
+  }
+
+  /** Prepares or stages a part of an attempt that no coordinator runs. */
+  private CompletionStage<TxnReply> prepare(String groupId, TxnPlan plan, long id) {
+    CommitCommand.Builder step = CommitCommand.newBuilder();
+    step.getPrepareBuilder().setId(id).setHome("g1").setPart(plan.partOf(groupId).encode());
+    if (groupId.equals("g1")) {
+      step.getPrepareBuilder().setStage(plan.stage(id, 1));
+    }
+    return step(groupId, step);
   }
 
   /** Holds back the calls to g2 until the result is completed. */
@@ -205,6 +229,7 @@ class ParallelCommitTest {
                         .coordinator()
                         .run(new Command.Data(cluster.operation(SPREAD, OTHER_KEYS)), 1)))
         .hasMessageContaining("group g3 does not respond");
+    assertThat(cluster.group("g1").txnResults().of(TxnResultCounts.Result.ABORTED)).isOne();
     CompletableFuture<Outcome> later = cluster.run(OTHER_KEYS);
     assertThat(cluster.calls).noneMatch(call -> call.getCommand().hasPrepare());
     cluster.heal();
@@ -293,6 +318,60 @@ class ParallelCommitTest {
     assertThat(attempts.stream().map(TxnCluster::await).distinct())
         .singleElement()
         .isInstanceOf(Outcome.Committed.class);
+  }
+
+  @Test
+  void aRetryThatOnlyAParticipantRemembersDoesNotWaitForItsOwnStage() {
+    cluster.loses = call -> call.getCommand().hasInquire();
+    TxnReply prepared = await(prepare("g2", planOf(once(ADD_TO_ALL)), -1));
+    CommitCommand.Builder resolve = CommitCommand.newBuilder();
+    resolve
+        .getResolveBuilder()
+        .addCommitsBuilder()
+        .setId(-1)
+        .setSucceeded(true)
+        .setIntentRevision(prepared.getVote().getIntentRevision());
+    var unused = await(step("g2", resolve));
+
+    // At its deadline, the call would fail instead of returning an outcome.
+    assertThat(
+            await(
+                cluster.group("g1").coordinator().run(new Command.Data(once(ADD_TO_ALL)), WAIT_MS)))
+        .isEqualTo(UNKNOWN);
+    cluster.awaitIdle();
+  }
+
+  @Test
+  void abandonedStagesDoNotStarveADecide() {
+    TxnPlan withoutHomeKeys =
+        planOf(cluster.operation(SPREAD, txn(add(KEYS.get(1), 1), add(KEYS.get(3), 1))));
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    AtomicLong ids = new AtomicLong();
+    // Each log entry brings the next stage.
+    cluster
+        .group("g1")
+        .onPublished(
+            position -> {
+              if (!hasEnded.get()) {
+                var unused = prepare("g1", withoutHomeKeys, ids.decrementAndGet());
+              }
+            });
+    var unused = await(prepare("g1", withoutHomeKeys, ids.decrementAndGet()));
+    cluster.addMember("g2", true);
+
+    Outcome decided = await(cluster.run(OTHER_KEYS));
+    hasEnded.set(true);
+
+    assertThat(decided).isInstanceOf(Outcome.Committed.class);
+    cluster.awaitIdle();
+  }
+
+  @Test
+  void aReceiptIsNotReportedAsALock() {
+    var unused = decideWithoutConfirm("g3");
+
+    assertThat(cluster.open("g2").oldestIntentMs(Long.MAX_VALUE)).isPositive();
+    assertThat(cluster.open("g3").oldestIntentMs(Long.MAX_VALUE)).isZero();
   }
 
   @Test
