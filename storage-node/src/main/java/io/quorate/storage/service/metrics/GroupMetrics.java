@@ -94,7 +94,7 @@ public final class GroupMetrics implements AutoCloseable {
     gauge(
         "quorate_group_txn_intents",
         "Prepared parts of transactions over several groups, which lock their keys",
-        g -> size(g.machine().transactions().intents()));
+        g -> g.machine().transactions().lockingIntents().count());
     gauge(
         "quorate_group_txn_commit_records",
         "Committed transactions over several groups that not all groups have applied yet",

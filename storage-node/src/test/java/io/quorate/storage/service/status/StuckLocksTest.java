@@ -53,7 +53,7 @@ final class StuckLocksTest {
             finding -> {
               assertThat(finding.getCode()).isEqualTo("locks_stuck");
               assertThat(finding.toString())
-                  .contains("tenant t1 in g2", "home group g1", "recover g1");
+                  .contains("tenant t1 in g2", "home group g1", "Give g1 a leader");
             });
     assertThat(cluster.open("g2").oldestIntentMs(stampMs + 12_000)).isEqualTo(12_000);
     cluster.heal();

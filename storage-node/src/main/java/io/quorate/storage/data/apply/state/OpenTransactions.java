@@ -237,12 +237,14 @@ public final class OpenTransactions {
     return bytes;
   }
 
-  /** The age of the oldest intent at a time of the group; 0 without intents. */
+  /** The intents of all tenants that lock keys. */
+  public Stream<Intent> lockingIntents() {
+    return intents().values().stream().flatMap(List::stream).filter(Intent::hasLocks);
+  }
+
+  /** The age of the oldest intent that locks keys, at a time of the group; 0 without one. */
   public long oldestIntentMs(long nowMs) {
-    return intents().values().stream()
-        .flatMap(List::stream)
-        .mapToLong(intent -> nowMs - intent.stampMs())
-        .reduce(0, Math::max);
+    return lockingIntents().mapToLong(intent -> nowMs - intent.stampMs()).reduce(0, Math::max);
   }
 
   /** Adds an intent that is absent. */
