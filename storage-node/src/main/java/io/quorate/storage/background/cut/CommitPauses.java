@@ -22,7 +22,8 @@ import java.util.concurrent.CompletionStage;
  */
 final class CommitPauses {
   static final int MIN_DRAIN_MS = 250;
-  private static final int MAX_DRAIN_MS = MIN_DRAIN_MS + 4 * RoundTimes.MAX_ROUND_MS;
+  private static final int MAX_DRAIN_MS =
+      MIN_DRAIN_MS + RoundTimes.DRAIN_ROUNDS * RoundTimes.MAX_ROUND_MS;
 
   /** With a second drain time, this leaves a cut enough for its two rounds. */
   private static final int ROUNDS_MS = 400;

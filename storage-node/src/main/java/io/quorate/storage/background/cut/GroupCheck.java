@@ -35,8 +35,7 @@ record GroupCheck(
     int tenantId = request.getTenantId();
     long current = machine.position().revision();
     // A transaction can be applied in only some groups while its home group has a record or a
-    // stage. The
-    // changes are read later, so they include the end of any record that is missing here.
+    // stage. The changes are read later, so they include the end of any record that is missing.
     Map<Integer, TxnRecord> open =
         machine.transactions().oldestRecordsWithin(tenantId, request.getCutGroupsList());
     TenantChanges changes = machine.tenantChanges();

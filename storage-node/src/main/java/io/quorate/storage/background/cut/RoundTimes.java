@@ -12,6 +12,12 @@ final class RoundTimes {
   /** Bounds all waits, also after a node was paused. */
   static final int MAX_ROUND_MS = 750;
 
+  /**
+   * An attempt that has just been staged needs up to four log entries and two calls. Each takes
+   * half a round, and may queue behind another.
+   */
+  static final int DRAIN_ROUNDS = 6;
+
   /** All tenants' commits may be paused for this long, unless the network needs more. */
   private static final int MAX_LOADED_DRAIN_MS = 1_000;
 
@@ -52,10 +58,10 @@ final class RoundTimes {
     return 50 + 2 * roundMs();
   }
 
-  /** A commit in flight needs three log entries and a call, and each may queue behind another. */
+  /** How long a pause waits for the commits in flight. */
   synchronized int drainMs() {
     return Math.max(
-        CommitPauses.MIN_DRAIN_MS + 4 * roundMs(),
+        CommitPauses.MIN_DRAIN_MS + DRAIN_ROUNDS * roundMs(),
         Math.min(MAX_LOADED_DRAIN_MS, 2 * (int) drainedMs));
   }
 

@@ -14,7 +14,7 @@ class RoundTimesTest {
     times.confirmed(0);
 
     assertThat(times.holdMs()).as("three round trips of 150 ms").isGreaterThan(450);
-    assertThat(times.drainMs()).as("eight of them").isGreaterThan(1_200);
+    assertThat(times.drainMs()).as("twelve of them").isGreaterThan(1_800);
   }
 
   @Test
