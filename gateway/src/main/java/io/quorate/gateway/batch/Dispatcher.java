@@ -22,6 +22,7 @@ import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
+import io.quorate.proto.time.OnDemandTimer;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.UUID;
@@ -47,6 +48,7 @@ public final class Dispatcher {
   private final TenantLoad load;
   private final LongPolls longPolls;
   private final CutRequests cuts;
+  private final OnDemandTimer sweeps;
   private final WriteBatches writes = new WriteBatches();
 
   public Dispatcher(
@@ -73,7 +75,11 @@ public final class Dispatcher {
     this.load = new TenantLoad(limits, timer);
     this.longPolls = new LongPolls(nodes, timer);
     this.cuts = new CutRequests(nodes, timer);
-    timer.schedule(SWEEP_MS, this::sweep);
+    this.sweeps =
+        new OnDemandTimer(
+            next -> timer.schedule(SWEEP_MS, next),
+            () -> !load.isEmpty() || !batchers.idle(),
+            this::sweep);
   }
 
   /** Puts or deletes a key. */
@@ -377,6 +383,7 @@ public final class Dispatcher {
   /** Queues an operation for the next batch to a group, once its tenant's load limits admit it. */
   private <O, R> Future<R> submit(
       GroupRoute route, BatchType<O, R> type, PendingOperation<O, R> pending) {
+    sweeps.arm();
     QuorateException refusal =
         load.enter(
             pending,
@@ -409,7 +416,6 @@ public final class Dispatcher {
   }
 
   private void sweep() {
-    shared.timer().schedule(SWEEP_MS, this::sweep);
     long now = shared.timer().nanoTime();
     load.sweep(now);
     batchers.sweep(now);

@@ -74,6 +74,10 @@ final class TenantLoad {
     return null;
   }
 
+  boolean isEmpty() {
+    return loads.isEmpty();
+  }
+
   static boolean isLarge(int bytes) {
     return bytes >= LARGE_BYTES;
   }

@@ -4,6 +4,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -39,7 +40,7 @@ public final class Bodies {
   public Bodies(Vertx vertx, BufferBudget budget, long timeoutMs) {
     this.budget = budget;
     this.timeoutNanos = timeoutMs * 1_000_000;
-    vertx.setPeriodic(SWEEP_MS, ignored -> sweep());
+    vertx.setPeriodic(AlignedTimer.delayMs(SWEEP_MS), SWEEP_MS, ignored -> sweep());
   }
 
   /**

@@ -9,6 +9,7 @@ import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.time.OnDemandTimer;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ public final class KeyPolls {
   private final GatewayMetrics metrics;
   private final long maxWaitMs;
   private final long originNanos;
+  private final OnDemandTimer timeouts;
 
   /** The polls that have not timed out. A timer for each would outlive those that end early. */
   private final NavigableMap<Deadline, KeyPoll> waiting =
@@ -65,7 +67,11 @@ public final class KeyPolls {
     this.metrics = metrics;
     this.maxWaitMs = Lifetimes.maxWaitMs(idleMs);
     this.originNanos = plane.nanoTime();
-    plane.dispatcher().timer().schedule(TICK_MS, this::tick);
+    this.timeouts =
+        new OnDemandTimer(
+            next -> plane.dispatcher().timer().schedule(TICK_MS, next),
+            () -> !waiting.isEmpty(),
+            this::tick);
   }
 
   /** Whether a read of a key is a long poll, which is admitted and measured as a watch. */
@@ -100,6 +106,7 @@ public final class KeyPolls {
       poll.timeOut();
     } else {
       waiting.put(deadline, poll);
+      timeouts.arm();
       poll.start();
     }
     return poll.result();
@@ -128,7 +135,6 @@ public final class KeyPolls {
   }
 
   private void tick() {
-    plane.dispatcher().timer().schedule(TICK_MS, this::tick);
     long now = nowNanos();
     for (int i = 0;
         i < MAX_TIMEOUTS_PER_TICK && !waiting.isEmpty() && waiting.firstKey().nanos() <= now;

@@ -29,6 +29,7 @@ import io.quorate.proto.queue.Queue.Standing;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.time.OnDemandTimer;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -65,6 +66,7 @@ public final class Queues {
   private final GatewayMetrics metrics;
   private final long maxWaitMs;
   private final QueueReader reader;
+  private final OnDemandTimer ticks;
   private final Set<LockAcquisition> claims = new LinkedHashSet<>();
   private final Map<Integer, Integer> claimsOf = new HashMap<>();
   private boolean closed;
@@ -89,11 +91,14 @@ public final class Queues {
     this.metrics = metrics;
     this.maxWaitMs = Lifetimes.maxWaitMs(idleMs);
     this.reader = new QueueReader(plane.dispatcher());
-    dispatcher().timer().schedule(TICK_MS, this::tick);
+    this.ticks =
+        new OnDemandTimer(
+            next -> dispatcher().timer().schedule(TICK_MS, next),
+            () -> !claims.isEmpty(),
+            this::tick);
   }
 
   private void tick() {
-    dispatcher().timer().schedule(TICK_MS, this::tick);
     long now = plane.nanoTime();
     for (LockAcquisition claim : claims.toArray(new LockAcquisition[0])) {
       claim.tick(now);
@@ -135,6 +140,7 @@ public final class Queues {
     }
     LockAcquisition claim = new LockAcquisition(options, this, access);
     claims.add(claim);
+    ticks.arm();
     metrics.queued(QueueKind.TURN, 1);
     claimsOf.merge(options.tenantId(), 1, Integer::sum);
     claim.start();

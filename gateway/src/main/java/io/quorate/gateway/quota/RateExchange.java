@@ -4,6 +4,7 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.TenantDemand;
+import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class RateExchange {
     this.vertx = vertx;
     this.meters = meters;
     this.catalog = catalog;
-    this.timer = vertx.setPeriodic(EVERY_MS, ignored -> tick());
+    this.timer = vertx.setPeriodic(AlignedTimer.delayMs(EVERY_MS), EVERY_MS, ignored -> tick());
   }
 
   /** Stops the reports; call it before closing the catalog client. */

@@ -17,6 +17,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -106,7 +107,13 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   public void start() {
     context.runOnContext(
         ignored -> {
-          ageTimer = context.owner().setPeriodic(SourceRotation.CHECK_MS, id -> checkAge());
+          ageTimer =
+              context
+                  .owner()
+                  .setPeriodic(
+                      AlignedTimer.delayMs(SourceRotation.CHECK_MS),
+                      SourceRotation.CHECK_MS,
+                      id -> checkAge());
           connect();
         });
   }

@@ -31,6 +31,7 @@ import io.quorate.proto.link.Relays;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.SharedFlush;
+import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpConnection;
@@ -134,7 +135,8 @@ final class GatewayVerticle extends VerticleBase {
             () -> Instant.ofEpochMilli(shared.clock().nowMs()));
     Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
-    vertx.setPeriodic(AUDIT_DELETIONS_MS, ignored -> deletions.flush());
+    vertx.setPeriodic(
+        AlignedTimer.delayMs(AUDIT_DELETIONS_MS), AUDIT_DELETIONS_MS, ignored -> deletions.flush());
     if (dividesRates) {
       new WaitReporter(modules.metrics().queueWaits(), catalog, client).start(vertx);
       keepTime(client);
@@ -158,7 +160,10 @@ final class GatewayVerticle extends VerticleBase {
             () -> shared.config().limits().tenantConnections(),
             new OpenRequests(config.limits().bufferedBytes()),
             LoopTimer.of(vertx));
-    vertx.setPeriodic(CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
+    vertx.setPeriodic(
+        AlignedTimer.delayMs(CHARGE_STREAMS_MS),
+        CHARGE_STREAMS_MS,
+        ignored -> admission.chargeStreams());
     RateExchange rates =
         dividesRates
             ? new RateExchange(vertx, shared.meters(), parts.client(), shared.settings())
@@ -220,7 +225,10 @@ final class GatewayVerticle extends VerticleBase {
             () -> shared.catalog().current().getJobsList(),
             jobId -> client.poll(CatalogKeys.endedJob(jobId), JobRecord.parser()));
     client.onTracedJob(spans::follow);
-    vertx.setPeriodic(JobSpans.CHECK_INTERVAL_MS, ignored -> spans.check());
+    vertx.setPeriodic(
+        AlignedTimer.delayMs(JobSpans.CHECK_INTERVAL_MS),
+        JobSpans.CHECK_INTERVAL_MS,
+        ignored -> spans.check());
   }
 
   private void keepTime(NodeClient nodes) {
@@ -231,7 +239,8 @@ final class GatewayVerticle extends VerticleBase {
             () -> catalog.loaded() ? Optional.of(catalog.current()) : Optional.empty(),
             (nodeId, request, timeoutMs) ->
                 nodes.call(nodeId, Methods.NODE_STATUS, request, timeoutMs).toCompletionStage());
-    vertx.setPeriodic(ClockPoll.TICK_MS, ignored -> poll.tick());
+    vertx.setPeriodic(
+        AlignedTimer.delayMs(ClockPoll.TICK_MS), ClockPoll.TICK_MS, ignored -> poll.tick());
   }
 
   /**
@@ -312,7 +321,7 @@ final class GatewayVerticle extends VerticleBase {
           boolean reached = wasReached || done.succeeded();
           // Undeploying the verticle ends its timers, and so the checks.
           vertx.setTimer(
-              reached ? CATALOG_CHECK_MS : CATALOG_RETRY_MS,
+              reached ? AlignedTimer.delayMs(CATALOG_CHECK_MS) : CATALOG_RETRY_MS,
               ignored -> checkCatalog(client, reached));
         });
   }

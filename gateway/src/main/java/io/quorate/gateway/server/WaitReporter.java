@@ -5,6 +5,7 @@ import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.ReportWaitsRequest;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Vertx;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,8 @@ record WaitReporter(QueueWaits waits, CatalogWatcher catalog, NodeClient nodes) 
   private static final long EVERY_MS = 1_000;
 
   void start(Vertx vertx) {
-    vertx.setPeriodic(EVERY_MS, ignored -> waits.drain().forEach(this::send));
+    vertx.setPeriodic(
+        AlignedTimer.delayMs(EVERY_MS), EVERY_MS, ignored -> waits.drain().forEach(this::send));
   }
 
   private void send(String nodeId, ReportWaitsRequest report) {

@@ -5,6 +5,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.AlignedTimer;
+import io.quorate.proto.time.OnDemandTimer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -29,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataStreams implements NodeClient {
   private static final int SWEEP_MS = 50;
+
+  /** Without calls, a sweep only has to close the streams of removed nodes. */
+  private static final int IDLE_SWEEP_MS = 2_000;
+
   private static final int MAX_FRAME_BYTES = 64 << 10;
   private static final int LARGE_ANSWER_BYTES = 256 << 10;
   private static final int CALLS_AFTER_LARGE = 16;
@@ -41,6 +47,7 @@ public final class DataStreams implements NodeClient {
   private final UpstreamOptions options;
   private final Context context;
   private final GrpcClient client;
+  private final OnDemandTimer sweeps;
   private final Map<String, NodeStream> nodes = new HashMap<>();
 
   /** Must be called on the event loop that will use the instance. */
@@ -51,7 +58,12 @@ public final class DataStreams implements NodeClient {
     this.options = options;
     this.context = vertx.getOrCreateContext();
     this.client = options.grpcClient(vertx, MAX_MESSAGE_BYTES);
-    vertx.setPeriodic(SWEEP_MS, ignored -> sweep());
+    this.sweeps =
+        new OnDemandTimer(
+            next -> vertx.setTimer(SWEEP_MS, ignored -> next.run()),
+            () -> nodes.values().stream().anyMatch(NodeStream::needsSweeps),
+            this::sweep);
+    vertx.setPeriodic(AlignedTimer.delayMs(IDLE_SWEEP_MS), IDLE_SWEEP_MS, ignored -> sweep());
   }
 
   @Override
@@ -74,6 +86,7 @@ public final class DataStreams implements NodeClient {
 
   private Future<Buffer> frame(
       String nodeId, HostPort address, DataFrame kind, Buffer frame, long timeoutMs) {
+    sweeps.arm();
     NodeStream node = nodes.get(nodeId);
     if (node == null || !node.address().equals(address)) {
       if (node != null) {

@@ -141,6 +141,13 @@ final class NodeStream {
     pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
   }
 
+  /** Whether a call or a handshake can time out, or the stream may have to leave its relay. */
+  boolean needsSweeps() {
+    UpstreamDataStream open = stream;
+    return !ending.isEmpty()
+        || (open == null ? opening : !open.idle() || !open.greeted() || relay != null);
+  }
+
   void sweep(long nowNanos) {
     UpstreamDataStream open = stream;
     if (open != null) {

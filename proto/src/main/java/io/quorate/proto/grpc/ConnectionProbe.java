@@ -6,10 +6,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.AttributeKey;
+import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +32,7 @@ public final class ConnectionProbe {
   private final HttpConnection connection;
   private final Runnable abort;
   private final long intervalNanos;
+  private final boolean isPassive;
   private long askedAtNanos;
   private long arrivedAtNanos;
   private long tickedAtNanos;
@@ -42,7 +43,8 @@ public final class ConnectionProbe {
   private boolean waiting;
   private boolean closing;
 
-  ConnectionProbe(HttpConnection connection, int intervalMs, Runnable abort) {
+  ConnectionProbe(HttpConnection connection, int intervalMs, boolean isPassive, Runnable abort) {
+    this.isPassive = isPassive;
     this.abort = abort;
     this.connection = connection;
     this.intervalNanos = intervalMs * 1_000_000L;
@@ -50,22 +52,33 @@ public final class ConnectionProbe {
 
   /** Starts probing, unless the connection is already probed or uses HTTP/1. */
   public static void start(HttpConnection connection, int intervalMs) {
+    start(connection, intervalMs, false);
+  }
+
+  /**
+   * As {@link #start}, for a server whose clients ping: it pings only after half an interval of
+   * silence.
+   */
+  public static void startPassive(HttpConnection connection, int intervalMs) {
+    start(connection, intervalMs, true);
+  }
+
+  private static void start(HttpConnection connection, int intervalMs, boolean isPassive) {
     if (connection instanceof ConnectionBase base
         && !isProbed(base.channel())
         && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler) {
       Channel channel = base.channel();
-      ConnectionProbe probe = new ConnectionProbe(connection, intervalMs, () -> abort(channel));
+      ConnectionProbe probe =
+          new ConnectionProbe(connection, intervalMs, isPassive, () -> abort(channel));
       channel.attr(KEY).set(probe);
       channel.pipeline().addFirst(probe.new Arrivals());
-      var ticks =
-          channel
-              .eventLoop()
-              .scheduleWithFixedDelay(
-                  () -> probe.tick(System.nanoTime()),
-                  intervalMs,
-                  intervalMs,
-                  TimeUnit.MILLISECONDS);
-      var unused = channel.closeFuture().addListener(closed -> ticks.cancel(false));
+      AlignedTimer ticks =
+          AlignedTimer.start(
+              channel.eventLoop(),
+              AlignedTimer.delayMs(intervalMs),
+              intervalMs,
+              () -> probe.tick(System.nanoTime()));
+      var unused = channel.closeFuture().addListener(closed -> ticks.cancel());
     }
   }
 
@@ -104,7 +117,9 @@ public final class ConnectionProbe {
     }
     tickedAtNanos = nowNanos;
     if (!waiting) {
-      ping(nowNanos);
+      if (!isPassive || nowNanos - arrivedAtNanos >= intervalNanos / 2) {
+        ping(nowNanos);
+      }
     } else if (!closing
         && nowNanos - askedAtNanos >= patienceNanos()
         && nowNanos - arrivedAtNanos >= patienceNanos()) {
@@ -115,8 +130,10 @@ public final class ConnectionProbe {
     }
   }
 
+  /** A little less than a whole number of intervals, or the jitter of the ticks would add one. */
   private long patienceNanos() {
-    return Math.min(10 * intervalNanos, Math.max(2 * intervalNanos, 4 * slowestNanos));
+    return Math.min(10 * intervalNanos, Math.max(2 * intervalNanos, 4 * slowestNanos))
+        - intervalNanos / 10;
   }
 
   private void ping(long nowNanos) {

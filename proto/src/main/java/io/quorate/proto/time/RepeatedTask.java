@@ -1,7 +1,5 @@
 package io.quorate.proto.time;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +22,8 @@ public record RepeatedTask(String name, Runnable task) implements Runnable {
     }
   }
 
-  /** Runs this task until the scheduler is shut down, with a fixed delay between its runs. */
-  public void start(ScheduledExecutorService scheduler, long firstAfterMs, long delayMs) {
-    var unused = scheduler.scheduleWithFixedDelay(this, firstAfterMs, delayMs, MILLISECONDS);
+  /** Runs this task on an {@link AlignedTimer}, until the scheduler is shut down. */
+  public void start(ScheduledExecutorService scheduler, long firstAfterMs, long periodMs) {
+    var unused = AlignedTimer.start(scheduler, firstAfterMs, periodMs, this);
   }
 }

@@ -12,19 +12,25 @@ final class ConnectionProbeTest {
 
   private Promise<Object> acknowledgement = Promise.promise();
   private boolean closed;
-  private final ConnectionProbe probe =
-      new ConnectionProbe(
-          (HttpConnection)
-              Proxy.newProxyInstance(
-                  getClass().getClassLoader(),
-                  new Class<?>[] {HttpConnection.class},
-                  (proxy, method, arguments) -> called(method.getName())),
-          500,
-          () -> closed = true);
+  private int pings;
+  private ConnectionProbe probe = newProbe(false);
+
+  private ConnectionProbe newProbe(boolean isPassive) {
+    return new ConnectionProbe(
+        (HttpConnection)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {HttpConnection.class},
+                (proxy, method, arguments) -> called(method.getName())),
+        500,
+        isPassive,
+        () -> closed = true);
+  }
 
   private Object called(String method) {
     return switch (method) {
       case "ping" -> {
+        pings++;
         acknowledgement = Promise.promise();
         yield acknowledgement.future();
       }
@@ -69,6 +75,24 @@ final class ConnectionProbeTest {
     tick(500, 1_000);
     probe.tick(9_000 * MS);
     assertThat(closed).isFalse();
+  }
+
+  @Test
+  void aLatePingDoesNotAddAnInterval() {
+    probe.tick(503 * MS);
+    tick(1_000, 1_500);
+    assertThat(closed).isTrue();
+  }
+
+  @Test
+  void aPassiveProbePingsOnlyASilentPeer() {
+    probe = newProbe(true);
+    probe.arrived(400 * MS);
+    probe.tick(500 * MS);
+    assertThat(pings).isZero();
+
+    tick(1_000, 2_000);
+    assertThat(closed).isTrue();
   }
 
   private void tick(long fromMs, long toMs) {

@@ -2,6 +2,7 @@ package io.quorate.proto.link;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.ProbedClient;
+import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -88,7 +89,9 @@ public final class LinkMonitor implements Relays {
   }
 
   public void start() {
-    context.runOnContext(ignored -> context.owner().setPeriodic(1, TICK_MS, this::tick));
+    context.runOnContext(
+        ignored ->
+            tick(context.owner().setPeriodic(AlignedTimer.delayMs(TICK_MS), TICK_MS, this::tick)));
   }
 
   /** Stops the checks. The connections close with Vert.x. */

@@ -18,8 +18,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,8 +62,8 @@ public final class Eraser implements AutoCloseable {
   private final ErasureLedger ledger;
   private final RoundProposer rounds;
   private final PassRunner passes;
-  private final ScheduledExecutorService threads =
-      Executors.newScheduledThreadPool(2, new DefaultThreadFactory("erasure", true));
+  private final ScheduledThreadPoolExecutor threads =
+      new ScheduledThreadPoolExecutor(2, new DefaultThreadFactory("erasure", true));
 
   // Confined to the task that calls tick.
   private long tickedMs = MonotonicClock.nowMs();
@@ -171,6 +170,7 @@ public final class Eraser implements AutoCloseable {
   /** Call it after closing the replicas, which cancels a pass. An interrupt would fail a store. */
   @Override
   public void close() {
+    threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     threads.shutdown();
     try {
       if (!threads.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

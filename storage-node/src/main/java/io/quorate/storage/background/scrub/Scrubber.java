@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Scrubber implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
-  private static final long TICK_MS = 250;
+  private static final long TICK_MS = 1_000;
 
   /** The throttle is called once for this many bytes, since a call costs more than a small key. */
   private static final int PIECE_BYTES = 256 << 10;
@@ -49,12 +50,16 @@ public final class Scrubber implements AutoCloseable {
   private final LongSupplier intervalMs;
   private final BooleanSupplier isRestoring;
   private final AtomicLong bytesRead = new AtomicLong();
+  // Requests during shutdown are dropped.
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("scrub", true));
+      new ScheduledThreadPoolExecutor(
+          1, new DefaultThreadFactory("scrub", true), new ThreadPoolExecutor.DiscardPolicy());
+  private final RepeatedTask rounds = new RepeatedTask("scrubbing", this::round);
   private volatile boolean closed;
 
   // Guarded by this, as are the fields of its values.
   private final Map<String, Progress> byGroup = new HashMap<>();
+  private boolean isRoundQueued;
 
   private final class Progress {
     final ScrubSchedule schedule = new ScrubSchedule(intervalMs);
@@ -85,7 +90,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   public void start() {
-    new RepeatedTask("scrubbing", this::round).start(thread, TICK_MS, TICK_MS);
+    rounds.start(thread, TICK_MS, TICK_MS);
   }
 
   /**
@@ -100,6 +105,10 @@ public final class Scrubber implements AutoCloseable {
   /** Scrubs a replica as soon as it serves and the running scrubs have ended. */
   public synchronized void request(String groupId) {
     progress(groupId).schedule.request();
+    if (!isRoundQueued) {
+      isRoundQueued = true;
+      thread.execute(rounds);
+    }
   }
 
   public synchronized ScrubStatus status(String groupId) {
@@ -141,6 +150,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   private synchronized Map<Replica, Progress> beginDue(boolean besideRestore) {
+    isRoundQueued = false;
     byGroup.keySet().removeIf(groupId -> replicas.find(groupId).isEmpty());
     Map<Replica, Progress> due = new LinkedHashMap<>();
     for (Replica replica : replicas.all()) {

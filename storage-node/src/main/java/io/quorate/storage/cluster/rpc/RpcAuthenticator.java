@@ -33,7 +33,7 @@ record RpcAuthenticator(
   private static final String INTERNAL = "/quorate.internal.";
 
   /** Longer than the callers' intervals, since it only frees what a lost server holds here. */
-  private static final int PING_INTERVAL_MS = 5_000;
+  private static final int PING_INTERVAL_MS = 4_000;
 
   @Override
   public void handle(HttpServerRequest request) {
@@ -54,7 +54,7 @@ record RpcAuthenticator(
         : key.matches(request.getHeader(ClusterKey.HEADER))) {
       guard.authenticated();
       guard.allowStreaming(request);
-      ConnectionProbe.start(request.connection(), PING_INTERVAL_MS);
+      ConnectionProbe.startPassive(request.connection(), PING_INTERVAL_MS);
       internalServices.handle(request);
     } else {
       LOG.warn("rejected {} from {}", request.path(), request.remoteAddress());

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.data.apply.Checkpoint;
 import io.quorate.storage.data.apply.state.HistoryHold;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -88,7 +88,7 @@ public final class Housekeeping implements AutoCloseable {
   private final IntToLongFunction tenantWindowMs;
   private final LongSupplier monotonicMs;
   private final CompactionWindow window;
-  private final List<ScheduledFuture<?>> tasks = new ArrayList<>();
+  private final List<AlignedTimer> tasks = new ArrayList<>();
   private final AtomicInteger inFlight = new AtomicInteger();
   private boolean hasCheckpointed;
   private long lastCheckpointMs;
@@ -140,7 +140,7 @@ public final class Housekeeping implements AutoCloseable {
   private void repeat(
       ScheduledExecutorService scheduler, String name, Runnable task, long everyMs) {
     Runnable repeated = new RepeatedTask(name + " of group " + group.groupId(), task);
-    tasks.add(scheduler.scheduleWithFixedDelay(repeated, everyMs, everyMs, TimeUnit.MILLISECONDS));
+    tasks.add(AlignedTimer.start(scheduler, everyMs, everyMs, repeated));
   }
 
   /** Runs one maintenance pass; call it directly when {@link #start} is not used. */
@@ -270,7 +270,7 @@ public final class Housekeeping implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    tasks.forEach(task -> task.cancel(false));
+    tasks.forEach(AlignedTimer::cancel);
     host.budget().remove(group.groupId());
   }
 }

@@ -33,6 +33,10 @@ final class IdentityFile {
   private final Path file;
   private final Path copy;
 
+  // The last argument of holds, with its encoding. The caller guards both.
+  private @Nullable NodeIdentity checked;
+  private byte[] checkedBytes = {};
+
   IdentityFile(Path dataDir) {
     this.file = dataDir.resolve("node.json");
     this.copy = dataDir.resolve("node.json.copy");
@@ -91,8 +95,11 @@ final class IdentityFile {
 
   /** Whether the file and its copy are exactly what {@link #write} makes of this identity. */
   boolean holds(NodeIdentity identity) {
-    byte[] bytes = bytes(identity);
-    return DurableFiles.holds(file, bytes) && DurableFiles.holds(copy, bytes);
+    if (!identity.equals(checked)) {
+      checkedBytes = bytes(identity);
+      checked = identity;
+    }
+    return DurableFiles.holds(file, checkedBytes) && DurableFiles.holds(copy, checkedBytes);
   }
 
   void write(NodeIdentity identity) {
