@@ -14,12 +14,16 @@ import java.util.function.LongSupplier;
 
 /**
  * Tests with a linearizable read whether the groups that this node leads serve. A leader can have a
- * quorum and still serve nothing, for example while it applies a backlog. At most one read of a
- * group is in flight. Thread-safe, except that one thread at a time calls {@link #probe}.
+ * quorum and still serve nothing, for example while it applies a backlog. The read is left out if
+ * the heartbeats show that it would succeed. At most one read of a group is in flight. Thread-safe,
+ * except that one thread at a time calls {@link #probe}.
  */
 public final class ReadProbes {
   /** Longer than an election or a transfer of leadership takes. */
   private static final long STALLED_SECONDS = 3;
+
+  /** A little more than the default interval of heartbeats. */
+  private static final long RECENT_REPLY_MS = 200;
 
   private final LongSupplier nanoTime;
 
@@ -36,13 +40,31 @@ public final class ReadProbes {
   public void probe(Collection<RaftReplica> replicas) {
     Set<String> led = new HashSet<>();
     for (RaftReplica replica : replicas) {
+      RaftReplica.Status status = replica.status();
       // Not isLeader(), which is false until the backlog is applied.
-      if (replica.status().role().equals("leader")) {
+      if (status.role().equals("leader")) {
         led.add(replica.groupId());
-        read(replica);
+        if (unservedSince.containsKey(replica.groupId())
+            || !isConfirmed(status)
+            || !replica.isLeader()) {
+          read(replica);
+        }
       }
     }
     unservedSince.keySet().retainAll(led);
+  }
+
+  /** Whether the leader has applied its whole log, and a majority has just replied to it. */
+  private static boolean isConfirmed(RaftReplica.Status status) {
+    int margin = 0;
+    for (RaftReplica.Member member : status.members()) {
+      if (!member.learner()) {
+        margin += member.alive() && member.silentMs() <= RECENT_REPLY_MS ? 1 : -1;
+      }
+    }
+    return status.appliedIndex() >= status.logLastIndex()
+        && status.oldVoters().isEmpty()
+        && margin > 0;
   }
 
   private void read(RaftReplica replica) {

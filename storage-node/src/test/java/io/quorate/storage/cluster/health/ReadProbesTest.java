@@ -15,6 +15,8 @@ class ReadProbesTest {
   private final List<ReadCallback> reads = new ArrayList<>();
   private String role = "leader";
   private long nowNanos;
+  private long applied = 1;
+  private long silentMs;
   private final ReadProbes probes = new ReadProbes(() -> nowNanos);
 
   private final RaftReplica replica =
@@ -26,7 +28,20 @@ class ReadProbesTest {
                   switch (method.getName()) {
                     case "groupId" -> "g1";
                     case "status" ->
-                        new RaftReplica.Status(role, 2, null, 9, 1, 1, 9, 2, 0, 0, List.of());
+                        new RaftReplica.Status(
+                            role,
+                            2,
+                            null,
+                            9,
+                            applied,
+                            1,
+                            9,
+                            2,
+                            0,
+                            0,
+                            List.of(
+                                new RaftReplica.Member("n2", false, 9, 10, true, silentMs, true)));
+                    case "isLeader" -> true;
                     case "readIndex" -> reads.add((ReadCallback) arguments[0]);
                     default -> throw new UnsupportedOperationException(method.getName());
                   });
@@ -56,6 +71,18 @@ class ReadProbesTest {
     probeFor(1);
 
     assertThat(probes.finding("g1")).isEmpty();
+  }
+
+  @Test
+  void heartbeatsReplaceTheReadsOfAnIdleLeaderUntilAReplyIsMissing() {
+    applied = 9;
+    probeFor(5);
+    assertThat(reads).isEmpty();
+    assertThat(probes.finding("g1")).isEmpty();
+
+    silentMs = 300;
+    probeFor(3);
+    assertThat(probes.finding("g1")).isPresent();
   }
 
   private void probeFor(int seconds) {

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.data.raft.CopyPace;
 import io.quorate.storage.data.raft.RaftReplica;
@@ -159,14 +160,14 @@ public final class JRaftEngine implements AutoCloseable {
 
   private void forEachReplica(String what, long everyMs, Consumer<JRaftReplica> task) {
     var unused =
-        scheduler.scheduleWithFixedDelay(
+        AlignedTimer.start(
+            scheduler,
+            everyMs,
+            everyMs,
             () ->
                 replicas
                     .values()
-                    .forEach(replica -> new RepeatedTask(what, () -> task.accept(replica)).run()),
-            everyMs,
-            everyMs,
-            TimeUnit.MILLISECONDS);
+                    .forEach(replica -> new RepeatedTask(what, () -> task.accept(replica)).run()));
   }
 
   /** The streams to the other nodes, to be bound to this node's server. */

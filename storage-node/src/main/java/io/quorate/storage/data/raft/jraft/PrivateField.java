@@ -5,11 +5,16 @@ import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
 import java.lang.reflect.Field;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledFuture;
 
 /**
  * A private field of JRaft. All that the adapter uses are listed here, so a version of JRaft that
@@ -33,6 +38,16 @@ final class PrivateField<O, V> {
       new PrivateField<>(BallotBox.class, "lastCommittedIndex");
   static final PrivateField<Replicator, Long> NEXT_INDEX =
       new PrivateField<>(Replicator.class, "nextIndex");
+  static final PrivateField<Replicator, ScheduledFuture<?>> HEARTBEAT_TIMER =
+      new PrivateField<>(Replicator.class, "heartbeatTimer");
+  static final PrivateField<Replicator, ReplicatorOptions> OWN_OPTIONS =
+      new PrivateField<>(Replicator.class, "options");
+  static final PrivateField<ReplicatorGroupImpl, ReplicatorOptions> COMMON_OPTIONS =
+      new PrivateField<>(ReplicatorGroupImpl.class, "commonOptions");
+  static final PrivateField<NodeImpl, ReadOnlyServiceImpl> READ_SERVICE =
+      new PrivateField<>(NodeImpl.class, "readOnlyService");
+  static final PrivateField<ReadOnlyServiceImpl, ExecutorService> READ_SCANNER =
+      new PrivateField<>(ReadOnlyServiceImpl.class, "scheduledExecutorService");
 
   private final Field field;
 

@@ -5,11 +5,13 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
@@ -88,6 +90,7 @@ final class ReplicaNode extends NodeImpl {
     }
     writeLock.lock();
     try {
+      reduceWakeUps();
       if (!isLeader(false) && getCurrentConf().size() == 1) {
         PrivateField.COMMIT_INDEX.set(
             PrivateField.BALLOTS.of(this), PrivateField.APPLIER.of(this).getLastCommittedIndex());
@@ -96,6 +99,16 @@ final class ReplicaNode extends NodeImpl {
       writeLock.unlock();
     }
     return true;
+  }
+
+  private void reduceWakeUps() {
+    ReplicatorGroupImpl replicators = (ReplicatorGroupImpl) PrivateField.REPLICATORS.of(this);
+    ReplicatorOptions options = PrivateField.COMMON_OPTIONS.of(replicators);
+    options.setTimerManager(
+        new HeartbeatScheduler(
+            getTimerManager(), replicators, options.getDynamicHeartBeatTimeoutMs()));
+    // This thread polls for the reads of JRaft's read service, which the adapter bypasses.
+    PrivateField.READ_SCANNER.of(PrivateField.READ_SERVICE.of(this)).shutdown();
   }
 
   VotingRules voting() {

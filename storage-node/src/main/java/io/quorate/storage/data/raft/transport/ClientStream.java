@@ -109,16 +109,22 @@ final class ClientStream {
     }
   }
 
-  /** Fails overdue calls. Called by a timer. */
-  void tick(long nowNanos) {
+  /**
+   * Fails overdue calls, and returns the nanoseconds until the earliest deadline. Called by a
+   * timer.
+   */
+  long tick(long nowNanos) {
+    long leftNanos = Long.MAX_VALUE;
     for (var entry : pending.entrySet()) {
       PendingCall waiting = entry.getValue();
+      leftNanos = Math.min(leftNanos, waiting.deadlineNanos - nowNanos);
       if (nowNanos - waiting.deadlineNanos >= 0
           && !waiting.handler.isProgressing()
           && pending.remove(entry.getKey(), waiting)) {
         waiting.handler.failed(new TimeoutException("no reply of node " + peer + " in time"));
       }
     }
+    return leftNanos;
   }
 
   /** Closes the stream and fails pending calls. Thread-safe and idempotent. */

@@ -67,6 +67,7 @@ final class PeerLink {
   private final Context context;
   private final Vertx vertx;
   private final PeerListener listener;
+  private final Runnable onOpened;
   private volatile @Nullable ClientStream stream;
 
   // Confined to the context.
@@ -87,13 +88,15 @@ final class PeerLink {
       RaftTransportOptions options,
       GrpcClient client,
       Context context,
-      PeerListener listener) {
+      PeerListener listener,
+      Runnable onOpened) {
     this.peer = peer;
     this.options = options;
     this.client = client;
     this.context = context;
     this.vertx = options.vertx();
     this.listener = listener;
+    this.onOpened = onOpened;
   }
 
   @Nullable ClientStream openStream() {
@@ -142,11 +145,10 @@ final class PeerLink {
     }
   }
 
-  void tick(long nowNanos) {
+  /** See {@link ClientStream#tick}. */
+  long tick(long nowNanos) {
     ClientStream current = stream;
-    if (current != null) {
-      current.tick(nowNanos);
-    }
+    return current == null ? Long.MAX_VALUE : current.tick(nowNanos);
   }
 
   void close(String reason) {
@@ -329,6 +331,7 @@ final class PeerLink {
       pauseMs = FIRST_PAUSE_MS;
       lastRefusal = "";
       LOG.info("stream to node {} is open", peer);
+      onOpened.run();
       listener.connected(peer);
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.quorate.internal.v1.DuplicateProcess;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.tls.ClusterCertificate;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Context;
@@ -21,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class RaftTransport implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
 
-  private static final long TICK_MS = 100;
+  private static final long MIN_TICK_MS = 100;
+  private static final long MAX_TICK_MS = 500;
   private static final String SHUTTING_DOWN = "this node is shutting down";
 
   private final RaftTransportOptions options;
@@ -54,14 +58,17 @@ public final class RaftTransport implements AutoCloseable {
   private final ConcurrentMap<String, String> refusals = new ConcurrentHashMap<>();
 
   private final DuplicateProcesses duplicates = new DuplicateProcesses();
-  private final long ticker;
+
+  /** No call that is made after a tick is overdue before this time has passed. */
+  private final LongAccumulator shortestTimeoutMs = new LongAccumulator(Math::min, MAX_TICK_MS);
+
   private volatile boolean closed;
 
   public RaftTransport(RaftTransportOptions options, PeerListener listener) {
     this.options = options;
     this.listener = listener;
     this.client = options.newClient();
-    this.ticker = options.vertx().setPeriodic(TICK_MS, ignored -> tick());
+    options.vertx().setTimer(MIN_TICK_MS, ignored -> tick());
   }
 
   /** Serves the streams of peers on the node's server. */
@@ -93,6 +100,7 @@ public final class RaftTransport implements AutoCloseable {
       ReplyHandler handler,
       long timeoutMs)
       throws IOException {
+    shortestTimeoutMs.accumulate(timeoutMs);
     link(nodeId).call(kind, request, urgent, handler, timeoutMs);
   }
 
@@ -167,7 +175,8 @@ public final class RaftTransport implements AutoCloseable {
         nodeId,
         peer -> {
           Context context = ((VertxInternal) options.vertx()).createEventLoopContext();
-          PeerLink link = new PeerLink(peer, options, client, context, listener);
+          PeerLink link =
+              new PeerLink(peer, options, client, context, listener, this::closeDuplicates);
           if (closed) {
             link.close(SHUTTING_DOWN);
           }
@@ -176,9 +185,23 @@ public final class RaftTransport implements AutoCloseable {
   }
 
   private void tick() {
+    if (closed) {
+      return;
+    }
     long now = System.nanoTime();
-    links.values().forEach(link -> link.tick(now));
-    // An inbound stream may have been accepted before the outbound one was open.
+    long nextMs = AlignedTimer.delayMs(Math.max(MIN_TICK_MS, shortestTimeoutMs.get()));
+    try {
+      for (PeerLink link : links.values()) {
+        nextMs = Math.min(nextMs, TimeUnit.NANOSECONDS.toMillis(link.tick(now)) + 1);
+      }
+    } finally {
+      options.vertx().setTimer(Math.max(MIN_TICK_MS, nextMs), ignored -> tick());
+    }
+    closeDuplicates();
+  }
+
+  /** An inbound stream may have been accepted before the outbound one was open. */
+  private void closeDuplicates() {
     for (ServerStream inbound : accepted.values()) {
       ClientStream outbound = openStream(inbound.peer());
       if (outbound != null
@@ -281,7 +304,6 @@ public final class RaftTransport implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    options.vertx().cancelTimer(ticker);
     links.values().forEach(link -> link.close(SHUTTING_DOWN));
     accepted.values().forEach(stream -> stream.close(SHUTTING_DOWN));
     var unused = client.close();

@@ -3,6 +3,9 @@ package io.quorate.storage.data.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -22,7 +25,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,6 +61,24 @@ class ClusterTest {
         Await.until(() -> node.machines.get(G).count() == 100);
         assertThat(node.replicas.get(G).leaderId()).isEqualTo(leader.id);
       }
+    }
+  }
+
+  @Test
+  void anIdleLeaderTimesItsHeartbeatsOnTheEventLoop() {
+    try (TestCluster cluster = new TestCluster(directory, 2, ONE, FAST)) {
+      Set<Object> timers = new HashSet<>();
+      Await.until(
+          () -> {
+            NodeImpl node =
+                (NodeImpl) NodeManager.getInstance().get(G, PeerIds.of(cluster.leader(G).id));
+            PrivateField.REPLICATORS.of(node).listReplicators().stream()
+                .map(id -> PrivateField.HEARTBEAT_TIMER.of((Replicator) id.getData()))
+                .filter(io.netty.util.concurrent.Future.class::isInstance)
+                .forEach(timers::add);
+            // More than it takes until the group counts as idle.
+            return timers.size() >= 20;
+          });
     }
   }
 
