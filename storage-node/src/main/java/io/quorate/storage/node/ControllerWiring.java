@@ -61,7 +61,6 @@ import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.service.internal.AutopilotService;
 import io.quorate.storage.service.machine.MachineService;
 import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -111,7 +110,7 @@ final class ControllerWiring {
             this::needsRemoteCatalog,
             network.addresses::catalogNodes);
 
-    this.peerCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    this.peerCalls = network.calls;
     this.founding =
         new Founding(
             config,
@@ -186,7 +185,7 @@ final class ControllerWiring {
             this::processState, replicas, network.addresses, feed, members, backups, spreader);
     MetaCalls meta = new MetaCalls(network.newClient(), reporter::metaLeaderAddresses);
     UsageReporter reports = new UsageReporter(process.nodeId, meta, local.usage, reporter);
-    Runnable report = new RepeatedTask("reporting a change", reports::tick);
+    Runnable report = new RepeatedTask("reporting a change", reports::reportNow);
     members.onProgress(() -> process.scheduler.execute(report));
     backups.onProgress(() -> process.scheduler.execute(report));
     process.everySecond("reporting to the leader of meta", 1, reports::tick);
@@ -274,8 +273,7 @@ final class ControllerWiring {
   private CompletionStage<NodeStatus> readClock(
       String nodeId, StatusRequest request, long timeoutMs) {
     return nodeId.equals(process.nodeId)
-        ? CompletableFuture.completedStage(
-            NodeStatus.newBuilder().setNodeId(nodeId).setTimeMs(System.currentTimeMillis()).build())
+        ? network.longPolls.clock(request, nodeId)
         : peerCalls.call(nodeId, Methods.NODE_STATUS, request, timeoutMs);
   }
 
@@ -362,7 +360,8 @@ final class ControllerWiring {
       process.everySecond("discovering nodes", 0, network.discovery::tick);
     }
     founding.start(process.scheduler);
-    reconciler.start();
+    reconciler.start(
+        new RepeatedTask("checking the source of the catalog", follower::wakeIfNeeded));
     follower.start();
   }
 

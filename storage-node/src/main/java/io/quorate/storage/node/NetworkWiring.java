@@ -13,7 +13,9 @@ import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.client.NodeAddresses;
 import io.quorate.storage.cluster.client.NodeDiscovery;
+import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.cluster.client.PeerClient;
+import io.quorate.storage.cluster.health.StatusLongPolls;
 import io.quorate.storage.data.raft.transport.RaftTransport;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.config.NodeAccess;
@@ -34,6 +36,11 @@ final class NetworkWiring {
   final NodeAddresses addresses;
   final LinkMonitor links;
   final PeerIdentities peers;
+  final StatusLongPolls longPolls = new StatusLongPolls();
+
+  /** For all small calls, since each connection costs its pings. */
+  final PeerCalls calls;
+
   private final ProcessWiring process;
 
   NetworkWiring(ProcessWiring process) {
@@ -58,6 +65,8 @@ final class NetworkWiring {
             LINK_PING_INTERVAL_MS,
             process.config.cluster().secret().reveal(),
             addresses::othersInCatalog);
+    this.calls = new PeerCalls(process.vertx, newClient(), addresses::of);
+    process.everySecond("ending long polls of the status", 1, longPolls::tick);
     ProcessMeters.bindLinks(process.registry, links);
   }
 

@@ -2,7 +2,6 @@ package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.job.Claims;
@@ -80,7 +79,6 @@ final class ReplicaWiring implements ReplicaFactory {
   private static final int READ_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
   private static final int MAX_QUEUED_READS = 1_024;
   private static final long INCREMENT_CHECK_MS = 500;
-  private static final long DISK_POLL_TIMEOUT_MS = 2_000;
 
   final UsageLedger usage = new UsageLedger();
   final SharedLog log;
@@ -153,15 +151,15 @@ final class ReplicaWiring implements ReplicaFactory {
     Supplier<NodeConfig.Integrity> integrity = () -> process.live.get().integrity();
     this.replicas =
         new Replicas(process.nodeId, this, () -> integrity.get().repairsPerDay(), damage);
-    PeerCalls calls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    PeerCalls calls = network.calls;
     this.peerScrubs = new PeerScrubs(process.nodeId, calls, process.feed);
-    StatusRequest diskOnly = StatusRequest.newBuilder().setDiskOnly(true).build();
     this.replicaDisks =
         new ReplicaDisks(
             process.nodeId,
             disk,
             process.feed::current,
-            nodeId -> calls.call(nodeId, Methods.NODE_STATUS, diskOnly, DISK_POLL_TIMEOUT_MS));
+            (nodeId, request, timeoutMs) ->
+                calls.call(nodeId, Methods.NODE_STATUS, request, timeoutMs));
     this.transactions = new TxnService(replicas, process.feed);
     this.txnCalls =
         new TxnCalls(

@@ -127,6 +127,7 @@ final class StatusWiring {
             controller.jobs,
             eraser,
             network.links,
+            network.longPolls,
             local.raft.transport()::duplicates);
   }
 

@@ -271,6 +271,7 @@ public final class StorageNode {
     LOG.info("stopping");
     process.stopping.set(true);
     network.links.stop();
+    network.longPolls.close();
     local.raft.endOpening();
     local.scrubber.close();
     controller.stop();

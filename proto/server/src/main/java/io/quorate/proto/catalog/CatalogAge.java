@@ -12,7 +12,9 @@ import java.util.function.LongSupplier;
  * change. Only monotonic clocks are used, and servers exchange only durations. Thread-safe.
  */
 public final class CatalogAge {
-  /** How often a replica of {@code meta} has its catalog confirmed. */
+  /**
+   * How often a replica of {@code meta} has its catalog confirmed; half as often on an idle node.
+   */
   public static final long CONFIRM_MS = 500;
 
   /** The age at which a server looks for another source. */

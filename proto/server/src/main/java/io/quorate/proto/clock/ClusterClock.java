@@ -125,6 +125,18 @@ public final class ClusterClock {
     return isSet;
   }
 
+  /**
+   * Whether the time is this server's wall clock, beyond doubt, and that clock has not moved by
+   * more than this since the last round.
+   */
+  boolean isSteady(long toleranceMs) {
+    State known = state;
+    return isSet
+        && known.followsOwn()
+        && known.doubt().isEmpty()
+        && Math.abs(wallMs.getAsLong() - monotonicMs() - known.offsetMs()) <= toleranceMs;
+  }
+
   /** Takes one round of readings of the voters' clocks. */
   public synchronized void observe(List<ClockOffset> heard, int voters) {
     ClockOffset median = ClockOffset.median(heard, voters).orElse(null);

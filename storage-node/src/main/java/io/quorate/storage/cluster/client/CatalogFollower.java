@@ -5,6 +5,8 @@ import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.catalog.CatalogDeltas;
 import io.quorate.proto.catalog.SourceRotation;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.AlignedTimer;
+import io.quorate.proto.time.OnDemandTimer;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -34,6 +36,9 @@ public final class CatalogFollower {
    */
   private static final int FIRST_CATALOG_CHECKS = 60;
 
+  /** For when the reconciler, which calls {@link #wakeIfNeeded} more often, is blocked. */
+  private static final long IDLE_CHECK_MS = 1_000;
+
   private final Vertx vertx;
   private final Context context;
   private final PeerClient client;
@@ -41,6 +46,7 @@ public final class CatalogFollower {
   private final BooleanSupplier isNeeded;
   private final Supplier<List<SocketAddress>> nodes;
   private final SourceRotation rotation;
+  private final OnDemandTimer timer;
   private int attempts;
   private @Nullable Attempt attempt;
   private int pausedChecks;
@@ -66,14 +72,34 @@ public final class CatalogFollower {
     this.isNeeded = isNeeded;
     this.nodes = nodes;
     this.rotation = new SourceRotation(feed.age());
+    this.timer =
+        new OnDemandTimer(
+            next -> vertx.setTimer(SourceRotation.CHECK_MS, id -> next.run()),
+            () -> !closed && (attempt != null || isNeeded.getAsBoolean()),
+            this::check);
   }
 
   public void start() {
     context.runOnContext(
         ignored -> {
-          vertx.setPeriodic(SourceRotation.CHECK_MS, id -> check());
-          check();
+          vertx.setPeriodic(
+              AlignedTimer.delayMs(IDLE_CHECK_MS), IDLE_CHECK_MS, id -> wakeIfNeeded());
+          wake();
         });
+  }
+
+  /** Begins to watch if that has become necessary. For any thread. */
+  public void wakeIfNeeded() {
+    if (isNeeded.getAsBoolean()) {
+      context.runOnContext(ignored -> wake());
+    }
+  }
+
+  private void wake() {
+    if (!timer.isArmed()) {
+      timer.arm();
+      check();
+    }
   }
 
   public void stop() {
@@ -100,6 +126,7 @@ public final class CatalogFollower {
       end();
       Attempt next = new Attempt(addresses.get(Math.floorMod(attempts++, addresses.size())));
       attempt = next;
+      timer.arm();
       rotation.connecting();
       client
           .open(next.address, Methods.CATALOG_WATCH)

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.data.apply.state.UsageShares;
 import io.quorate.storage.data.quota.UsageLedger;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ public final class UsageReporter {
   private final Node node;
 
   private final AtomicBoolean inFlight = new AtomicBoolean();
+  private final ReportPacing pacing = new ReportPacing();
 
   /** The node that reports. */
   public interface Node {
@@ -46,15 +48,28 @@ public final class UsageReporter {
     this.node = node;
   }
 
-  /** Sends the next report, unless one is in flight. */
+  /** Sends the next report if one is due; to be called every second. */
   public void tick() {
+    // In even seconds, the report shares its wake-ups with the other periodic calls.
+    send(MonotonicClock.nowMs() / 1_000 % 2 != 0);
+  }
+
+  /** Sends a report, unless one is in flight. */
+  public void reportNow() {
+    send(false);
+  }
+
+  private void send(boolean maySkip) {
     if (!inFlight.compareAndSet(false, true)) {
       return;
     }
     boolean sent = false;
     try {
-      Map<String, UsageShares> usages = node.usage();
       NodeState state = node.state();
+      if (pacing.skips(state) && maySkip) {
+        return;
+      }
+      Map<String, UsageShares> usages = node.usage();
       meta.call(Methods.USAGE_REPORT, to -> report(to, usages, state), TIMEOUT_MS)
           .onComplete(totals -> onResponse(state, usages, totals), this::failed);
       sent = true;
@@ -71,6 +86,7 @@ public final class UsageReporter {
   }
 
   private void onResponse(NodeState state, Map<String, UsageShares> reported, UsageTotals totals) {
+    pacing.responded(state, totals);
     node.onResponse(state, totals);
     synchronized (this) {
       ledger.answered(reported, totals);

@@ -17,10 +17,14 @@ import java.util.stream.Collectors;
 
 /**
  * The state of each node and of the groups that it leads, as reported to the leader of {@code meta}
- * once a second. In memory only, since nodes report again to the next leader. Thread-safe.
+ * every one or two seconds. In memory only, since nodes report again to the next leader.
+ * Thread-safe.
  */
 public final class NodeStates {
   private static final long FRESH_MS = 5_000;
+
+  /** A little more than the interval of an idle node. */
+  private static final long PUNCTUAL_MS = 2_500;
 
   // All guarded by this.
   private final Map<String, NodeState> nodes = new HashMap<>();
@@ -28,6 +32,8 @@ public final class NodeStates {
   private final Map<String, Long> reportedAtMs = new HashMap<>();
   private Set<String> lost = Set.of();
   private long term;
+  private long changes;
+  private long changedAtMs;
   private long firstReportAtMs;
 
   private record Led(LedGroup group, long atMs) {}
@@ -46,7 +52,10 @@ public final class NodeStates {
       groups.clear();
       reportedAtMs.clear();
     }
-    nodes.put(state.getNode().getNodeId(), state);
+    if (!state.equals(nodes.put(state.getNode().getNodeId(), state))) {
+      changes++;
+      changedAtMs = nowMs;
+    }
     reportedAtMs.put(state.getNode().getNodeId(), nowMs);
     state.getGroupsList().forEach(led -> groups.put(led.getGroupId(), new Led(led, nowMs)));
   }
@@ -62,6 +71,19 @@ public final class NodeStates {
             .collect(Collectors.toSet());
     now.stream().filter(nodeId -> !lost.contains(nodeId)).forEach(nodes::remove);
     lost = now;
+  }
+
+  /** The number of reports that have differed from their node's previous one. */
+  public synchronized long changes() {
+    return changes;
+  }
+
+  /** Whether these nodes report on time, and no report has changed recently. */
+  public synchronized boolean isQuiet(List<String> nodeIds, long nowMs) {
+    return nowMs - changedAtMs >= FRESH_MS
+        && nodeIds.stream()
+            .map(reportedAtMs::get)
+            .allMatch(atMs -> atMs != null && nowMs - atMs <= PUNCTUAL_MS);
   }
 
   /** The configured records of the nodes that have reported. */

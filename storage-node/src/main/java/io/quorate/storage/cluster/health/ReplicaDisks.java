@@ -3,21 +3,24 @@ package io.quorate.storage.cluster.health;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.clock.ClockPoll;
 import io.quorate.storage.data.group.DeletionSpace;
 import io.quorate.storage.data.group.Group;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * fullest disk, in which the data groups of a node get equal shares, and all writes by the disks
  * that a quorum needs. The same reports say whether a replica lacks memory for request ids.
  *
- * <p>Followers poll too, so that a new leader knows the disks. A replica that is down does not
+ * <p>Followers poll too, so that a new leader knows the disks. A node with ample space gets a long
+ * poll, and its report counts as current while that is pending. A replica that is down does not
  * count. One thread ticks, and any thread reads.
  */
 public final class ReplicaDisks {
@@ -41,22 +45,38 @@ public final class ReplicaDisks {
   /** A node that has not reported for longer may be down, so no quorum counts on its space. */
   private static final int RECENT_TICKS = 5;
 
+  /** More than a disk takes between two ticks, or while a dead connection goes unnoticed. */
+  private static final long AMPLE_BYTES = 8 * GROWTH_BYTES;
+
+  /** A long poll ends when the free space has changed by this part of it. */
+  private static final int CHANGED_PART = 128;
+
+  private static final long TIMEOUT_MS = 2_000;
+  private static final long LONG_POLL_TIMEOUT_MS = 150_000;
+
   private final String selfId;
   private final NodeDisks disk;
   private final Supplier<Optional<CatalogView>> catalog;
-  private final Function<String, CompletionStage<NodeStatus>> request;
+  private final ClockPoll.Nodes nodes;
+  private final Map<String, CompletableFuture<?>> longPolls = new HashMap<>();
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
   private volatile Map<String, Measured> measured = Map.of();
   private volatile boolean isActive;
-  private long ticks;
+  private volatile long ticks;
 
   private record Report(
+      NodeStatus status,
       long tick,
       Set<String> groups,
       DeletionSpace space,
       long aboveReserveBytes,
       long ownFreeBytes,
       boolean lacksRequestIdMemory) {
+    Report confirmed(long atTick, long ownFreeBytesNow) {
+      return new Report(
+          status, atTick, groups, space, aboveReserveBytes, ownFreeBytesNow, lacksRequestIdMemory);
+    }
+
     /** The space above the reserve, less what this node has written since the report. */
     long leftBytes(long ownFreeBytesNow) {
       return aboveReserveBytes - Math.max(0, ownFreeBytes - ownFreeBytesNow);
@@ -74,20 +94,15 @@ public final class ReplicaDisks {
       long ownFreeBytes,
       boolean lacksRequestIdMemory) {}
 
-  /**
-   * Creates the monitor of a node.
-   *
-   * @param request returns a node's disk and its serving replicas, or times out
-   */
   public ReplicaDisks(
       String selfId,
       NodeDisks disk,
       Supplier<Optional<CatalogView>> catalog,
-      Function<String, CompletionStage<NodeStatus>> request) {
+      ClockPoll.Nodes nodes) {
     this.selfId = selfId;
     this.disk = disk;
     this.catalog = catalog;
-    this.request = request;
+    this.nodes = nodes;
   }
 
   /** A group's space; unlimited if all its keys would fit twice, or the format level is too low. */
@@ -138,7 +153,9 @@ public final class ReplicaDisks {
       return;
     }
     isActive = true;
-    ticks++;
+    long tick = ticks + 1;
+    ticks = tick;
+    longPolls.values().removeIf(CompletableFuture::isDone);
     reports.values().removeIf(report -> ticks - report.tick() > MAX_REPORT_AGE_TICKS);
     measured =
         storeBytes.entrySet().stream()
@@ -151,7 +168,7 @@ public final class ReplicaDisks {
         .flatMap(group -> group.getReplicasList().stream())
         .filter(nodeId -> !nodeId.equals(selfId))
         .distinct()
-        .forEach(nodeId -> poll(nodeId, ticks));
+        .forEach(nodeId -> poll(nodeId, tick));
   }
 
   private Measured measure(String groupId, long storeBytes, CatalogView view) {
@@ -185,18 +202,50 @@ public final class ReplicaDisks {
         .reduce(Long.MAX_VALUE, Math::min);
   }
 
+  /** Whether a report differs enough from an earlier one to end a long poll. */
+  static boolean isOutdated(NodeStatus known, NodeStatus current) {
+    return Math.abs(current.getDiskFreeBytes() - known.getDiskFreeBytes())
+            > known.getDiskFreeBytes() / CHANGED_PART
+        || !current.getReplicasList().equals(known.getReplicasList());
+  }
+
   private void poll(String nodeId, long tick) {
-    var unused =
-        request
-            .apply(nodeId)
-            .whenComplete(
-                (status, error) -> {
-                  if (error != null) {
-                    LOG.debug("free disk space unknown node={}", nodeId, error);
-                  } else if (status.getDiskTotalBytes() > 0) {
-                    reports.put(nodeId, reportOf(status, tick));
-                  }
-                });
+    Report last = reports.get(nodeId);
+    StatusRequest.Builder request = StatusRequest.newBuilder().setDiskOnly(true);
+    if (last == null || last.tick() < tick - 1 || last.aboveReserveBytes() < AMPLE_BYTES) {
+      var unused =
+          nodes
+              .status(nodeId, request.build(), TIMEOUT_MS)
+              .whenComplete((status, error) -> replied(nodeId, status, error));
+    } else if (longPolls.containsKey(nodeId)) {
+      reports.replace(nodeId, last, last.confirmed(tick, disk.data().freeBytes()));
+    } else {
+      reports.replace(nodeId, last, last.confirmed(tick, last.ownFreeBytes()));
+      longPolls.put(
+          nodeId,
+          nodes
+              .status(nodeId, request.setKnown(last.status()).build(), LONG_POLL_TIMEOUT_MS)
+              .whenComplete(
+                  (status, error) -> {
+                    if (error != null) {
+                      // The node may have been silent for as long as it takes to notice a dead
+                      // connection.
+                      reports.computeIfPresent(
+                          nodeId,
+                          (id, old) -> old.confirmed(ticks - RECENT_TICKS, old.ownFreeBytes()));
+                    }
+                    replied(nodeId, status, error);
+                  })
+              .toCompletableFuture());
+    }
+  }
+
+  private void replied(String nodeId, @Nullable NodeStatus status, @Nullable Throwable error) {
+    if (status == null) {
+      LOG.debug("free disk space unknown node={}", nodeId, error);
+    } else if (status.getDiskTotalBytes() > 0) {
+      reports.put(nodeId, reportOf(status, ticks));
+    }
   }
 
   private Report reportOf(NodeStatus status, long tick) {
@@ -206,6 +255,7 @@ public final class ReplicaDisks {
             .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
             .collect(Collectors.toSet());
     return new Report(
+        status,
         tick,
         groups,
         DiskSpace.spaceForDeletions(

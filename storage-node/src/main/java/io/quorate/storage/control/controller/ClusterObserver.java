@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterObserver {
   private static final long INTERVAL_MS = 2_000;
+  private static final long QUIET_INTERVAL_MS = 4_000;
   private static final long TIMEOUT_MS = 2_000;
   private static final long MAX_AGE_MS = 6_000;
 
@@ -64,18 +65,25 @@ public final class ClusterObserver {
         .map(Timed::cluster);
   }
 
+  /** Whether a round waits for the tick that completes it. */
+  boolean hasReplies() {
+    return round != null && round.isDone();
+  }
+
   /** Starts or completes a round, and returns whether there is a new observation. */
-  boolean tick(CatalogView view, long leaderTerm) {
+  boolean tick(CatalogView view, long leaderTerm, boolean isQuiet) {
+    long intervalMs = isQuiet ? QUIET_INTERVAL_MS : INTERVAL_MS;
     long nowMs = MonotonicClock.nowMs();
     if (leaderTerm != term) {
       term = leaderTerm;
       history = new ObservationHistory();
       latest = Optional.empty();
       round = null;
-      sentAtMs = nowMs - INTERVAL_MS;
+      sentAtMs = nowMs - intervalMs;
     }
     history.noteJobs(view, nowMs);
-    if (round == null && nowMs - sentAtMs >= INTERVAL_MS) {
+    // Rounds begin at multiples of the interval, at which even an idle reconciler makes a pass.
+    if (round == null && Math.floorDiv(nowMs, intervalMs) != Math.floorDiv(sentAtMs, intervalMs)) {
       sentAtMs = nowMs;
       round = poll.round(Memberships.nodeIds(view));
     }

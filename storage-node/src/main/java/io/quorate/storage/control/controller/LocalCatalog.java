@@ -39,6 +39,13 @@ final class LocalCatalog {
     replicas.serving(CatalogKeys.GROUP).ifPresent(this::refresh);
   }
 
+  /** Publishes the result of a round that has ended since the last refresh. */
+  void publishConfirmation() {
+    if (confirmations.hasNewResult()) {
+      refresh();
+    }
+  }
+
   private void refresh(Group meta) {
     // Before the read, which then has all that was confirmed.
     OptionalLong confirmedAt = confirmations.tick(meta.replica());

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.clock.ClusterTime;
 import io.quorate.proto.config.HostPort;
@@ -30,6 +31,7 @@ import io.quorate.storage.control.job.membership.MemberAdoption;
 import io.quorate.storage.control.job.move.MoveDrivers;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
@@ -121,6 +123,16 @@ public final class MetaLeader {
         .ifPresent(meta -> lead(meta, localCatalog.read(meta)));
   }
 
+  /** See {@link NodeStates#changes}. */
+  long changedReports() {
+    return states.changes();
+  }
+
+  /** Whether the next tick has a new observation of the cluster. */
+  boolean hasObservation() {
+    return observer.hasReplies() && replicas.led(CatalogKeys.GROUP).isPresent();
+  }
+
   private void lead(Group meta, CatalogContent catalog) {
     if (catalog.isEmpty()) {
       BootstrapPlan plan = bootstrapPlan(clock.nowMs());
@@ -138,9 +150,7 @@ public final class MetaLeader {
       recordNodes(meta, catalog);
       hasNewObservation |=
           tasks
-              .call(
-                  "observe the cluster",
-                  () -> observer.tick(catalog.view(), meta.replica().status().term()))
+              .call("observe the cluster", () -> observe(catalog.view(), meta.replica().status()))
               .orElse(false);
       JobContext context = jobContext(catalog.view(), nowMs);
       jobs.observe(context);
@@ -155,6 +165,14 @@ public final class MetaLeader {
       tasks.run("drive the moves", () -> moves.tick(meta));
       tasks.run("count the expiring API keys", () -> countExpiringKeys(meta, catalog, nowMs));
     }
+  }
+
+  private boolean observe(CatalogView view, RaftReplica.Status meta) {
+    boolean isQuiet =
+        view.getJobsCount() == 0
+            && meta.members().stream().allMatch(RaftReplica.Member::alive)
+            && states.isQuiet(Memberships.nodeIds(view), MonotonicClock.nowMs());
+    return observer.tick(view, meta.term(), isQuiet);
   }
 
   private void countExpiringKeys(Group meta, CatalogContent catalog, long nowMs) {

@@ -23,6 +23,7 @@ final class QuorumConfirmations {
   private final Semaphore slots = new Semaphore(MAX_IN_FLIGHT);
   private long dueAtNanos = System.nanoTime();
   private volatile OptionalLong confirmedAt = OptionalLong.empty();
+  private OptionalLong returned = OptionalLong.empty();
 
   /** Begins a round if one is due, and returns when the last successful one began. */
   OptionalLong tick(RaftReplica meta) {
@@ -44,6 +45,12 @@ final class QuorumConfirmations {
             }
           });
     }
-    return confirmedAt;
+    returned = confirmedAt;
+    return returned;
+  }
+
+  /** Whether a round has succeeded since the last tick. */
+  boolean hasNewResult() {
+    return !confirmedAt.equals(returned);
   }
 }

@@ -9,15 +9,16 @@ import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.control.job.membership.MembershipSteps;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.replica.Replica;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotSchedule;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.storage.platform.identity.PeerIdentities;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,13 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The control loop that brings this node to the state that the catalog wants. Each tick compares
+ * The control loop that brings this node to the state that the catalog wants. Each pass compares
  * the two and takes the next step, so a failed step is retried and a change of leader does no harm.
- * Runs on a thread of its own, a few times a second and when the catalog has changed.
+ * Runs on a thread of its own, as often as {@link ReconcilePacing} says and when the catalog has
+ * changed.
  */
 public final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
   private static final long TICK_MS = 200;
+
+  /** At this age of the catalog, a round has failed or is slow, so one a second is too few. */
+  private static final long LATE_CONFIRMATION_MS = 1_300;
+
   private boolean wasRemoved;
   private boolean wasReplaced;
 
@@ -51,11 +57,12 @@ public final class Reconciler {
   private final ShardAssigner assigner;
   private final TenantDataPurger purger = new TenantDataPurger();
   // Kicks during shutdown are dropped.
-  private final ScheduledExecutorService thread =
+  private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
           1, new DefaultThreadFactory("reconciler", true), new ThreadPoolExecutor.DiscardPolicy());
   private final AtomicBoolean kicked = new AtomicBoolean();
-  private final Runnable ticks = new RepeatedTask("reconciling", this::tick);
+  private final Runnable passes = new RepeatedTask("reconciling", this::pass);
+  private final ReconcilePacing pacing = new ReconcilePacing();
   private long learnedRevision;
 
   public Reconciler(
@@ -86,8 +93,11 @@ public final class Reconciler {
     this.assigner = new ShardAssigner(spreader);
   }
 
-  public void start() {
-    var unused = thread.scheduleWithFixedDelay(ticks, 0, TICK_MS, TimeUnit.MILLISECONDS);
+  /** Starts the loop, and a cheap check that shares its wake-ups. */
+  public void start(RepeatedTask check) {
+    check.start(thread, TICK_MS, TICK_MS);
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    new RepeatedTask("reconciling", this::tick).start(thread, 0, TICK_MS);
   }
 
   /** Whether the catalog in the local replica of {@code meta} has become stale. Thread-safe. */
@@ -95,13 +105,13 @@ public final class Reconciler {
     return localCatalog.isStale();
   }
 
-  /** Triggers a tick soon. Thread-safe and cheap. */
+  /** Triggers a pass soon. Thread-safe and cheap. */
   public void kick() {
     if (kicked.compareAndSet(false, true)) {
       thread.execute(
           () -> {
             kicked.set(false);
-            ticks.run();
+            passes.run();
           });
     }
   }
@@ -119,6 +129,38 @@ public final class Reconciler {
   }
 
   private void tick() {
+    CatalogView view = feed.current().orElse(null);
+    if (view == null || pacing.isDue(inputs(view), MonotonicClock.nowMs()) || hasWork(view)) {
+      pass();
+    } else {
+      replicas.retireFailed();
+      localCatalog.publishConfirmation();
+    }
+  }
+
+  private List<Object> inputs(CatalogView view) {
+    List<Object> inputs = new ArrayList<>(List.of(view.getRevision(), metaLeader.changedReports()));
+    for (Replica replica : replicas.all()) {
+      replica
+          .serving()
+          .ifPresent(
+              group -> {
+                inputs.add(group.replica().leaderHint());
+                inputs.add(group.machine().appliedIndex());
+              });
+    }
+    return inputs;
+  }
+
+  /** Whether something is in progress that can need a step although no input changes. */
+  private boolean hasWork(CatalogView view) {
+    return view.getJobsCount() > 0
+        || !feed.age().isWithin(LATE_CONFIRMATION_MS)
+        || metaLeader.hasObservation()
+        || backups.archiver().hasBacklog();
+  }
+
+  private void pass() {
     replicas.retireFailed();
     replicas.rebuildFailed();
     // Until meta is recovered, this node may follow a catalog that the recovery makes void.

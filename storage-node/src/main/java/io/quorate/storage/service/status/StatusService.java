@@ -8,6 +8,7 @@ import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.clock.ClusterClock;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.settings.LiveConfig;
@@ -15,6 +16,7 @@ import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.DiskSpace;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
+import io.quorate.storage.cluster.health.StatusLongPolls;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.control.controller.NodeBackups;
@@ -29,9 +31,11 @@ import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
 import io.quorate.storage.platform.finding.Findings;
 import io.quorate.storage.service.machine.NodeAuthority;
+import io.vertx.core.Vertx;
 import io.vertx.grpc.server.GrpcServer;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** The method of {@code quorate.internal.v1.Node} that returns a node's status. */
@@ -49,12 +53,23 @@ public record StatusService(
     JobRunner jobs,
     Eraser eraser,
     LinkMonitor links,
+    StatusLongPolls longPolls,
     Supplier<List<DuplicateProcess>> duplicates)
     implements Service {
 
   @Override
   public void bind(GrpcServer server) {
-    InboundCall.serveBlocking(server, Methods.NODE_STATUS, this::status);
+    InboundCall.serveAsync(server, Methods.NODE_STATUS, ErrorCode.DEADLINE_EXCEEDED, this::respond);
+  }
+
+  private CompletionStage<NodeStatus> respond(StatusRequest request) {
+    if (request.getTimeOnly()) {
+      return longPolls.clock(request, live.get().node().id());
+    }
+    if (request.getDiskOnly()) {
+      return longPolls.disk(request, this::disk);
+    }
+    return Vertx.currentContext().executeBlocking(() -> status(request), false).toCompletionStage();
   }
 
   private NodeStatus disk() {
@@ -76,17 +91,8 @@ public record StatusService(
 
   private NodeStatus status(StatusRequest request) {
     NodeConfig config = live.get();
-    if (request.getTimeOnly()) {
-      return NodeStatus.newBuilder()
-          .setNodeId(config.node().id())
-          .setTimeMs(System.currentTimeMillis())
-          .build();
-    }
     if (request.getErasuresOnly()) {
       return NodeStatus.newBuilder().setErasures(eraser.report()).build();
-    }
-    if (request.getDiskOnly()) {
-      return disk();
     }
     NodeStatus.Builder status =
         IdentityService.of(findings.identity().get())

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,14 @@ final class ReplicaDisksTest {
   private final DiskSpace own = new DiskSpace(Path.of("data"), task -> {});
   private final Map<String, Long> freeMib =
       new HashMap<>(Map.of("n2", 900L, "n3", 900L, "n4", 900L));
+  private final List<CompletableFuture<NodeStatus>> longPolls = new ArrayList<>();
   private String withoutMemory = "";
   private final ReplicaDisks disks =
       new ReplicaDisks(
-          "n1", new NodeDisks(own, Optional.empty()), ReplicaDisksTest::catalog, this::status);
+          "n1",
+          new NodeDisks(own, Optional.empty()),
+          ReplicaDisksTest::catalog,
+          (nodeId, request, timeoutMs) -> request.hasKnown() ? longPoll() : status(nodeId));
 
   private static Optional<CatalogView> catalog() {
     CatalogView.Builder view = CatalogView.newBuilder();
@@ -51,6 +56,12 @@ final class ReplicaDisksTest {
         .setGroupId("g1")
         .setLacksRequestIdMemory(nodeId.equals(withoutMemory));
     return CompletableFuture.completedStage(status.build());
+  }
+
+  private CompletionStage<NodeStatus> longPoll() {
+    CompletableFuture<NodeStatus> poll = new CompletableFuture<>();
+    longPolls.add(poll);
+    return poll;
   }
 
   private boolean isFullAfterSeconds(int seconds) {
@@ -91,6 +102,26 @@ final class ReplicaDisksTest {
     withoutMemory = "";
     assertThat(isFullAfterSeconds(2)).isFalse();
     assertThat(disks.lacksRequestIdMemory("g1")).isFalse();
+  }
+
+  @Test
+  void aFollowerWithAmpleSpaceCountsUntilItsLongPollFails() {
+    freeMib.putAll(Map.of("n2", 40L, "n3", 9_000L));
+    assertThat(isFullAfterSeconds(35)).isFalse();
+    assertThat(longPolls).hasSize(1);
+
+    freeMib.remove("n3");
+    longPolls.get(0).completeExceptionally(new IOException("down"));
+    assertThat(isFullAfterSeconds(1)).isTrue();
+  }
+
+  @Test
+  void aLongPollReportsADiskThatHasFilled() {
+    freeMib.putAll(Map.of("n2", 40L, "n3", 9_000L));
+    assertThat(isFullAfterSeconds(3)).isFalse();
+
+    longPolls.get(0).complete(status("n2").toCompletableFuture().join());
+    assertThat(isFullAfterSeconds(1)).isTrue();
   }
 
   @Test

@@ -236,6 +236,11 @@ public final class Archiver {
         && (current == null || current.writer.archived().isEmpty() || current.backlog() > 0);
   }
 
+  /** Whether a group that this node leads has changes that wait for the archive. */
+  public boolean hasBacklog() {
+    return led.keySet().stream().anyMatch(this::isBehind);
+  }
+
   /** The point of a group that was archived last, if this node leads it. */
   public Optional<HistoryPoint> archived(String groupId) {
     return writer(groupId).flatMap(ArchiveWriter::archived);
