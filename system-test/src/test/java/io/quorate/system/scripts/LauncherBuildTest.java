@@ -61,6 +61,9 @@ final class LauncherBuildTest {
   private String launch(String maven, int seconds) throws Exception {
     Path launcher =
         Files.copy(Distribution.find().root().resolve("quorate"), checkout.resolve("quorate"));
+    Files.copy(
+        Distribution.find().root().resolve("deploy/build.sh"),
+        Files.createDirectories(checkout.resolve("deploy")).resolve("build.sh"));
     Files.createFile(checkout.resolve("pom.xml"));
     assertThat(
             Files.writeString(checkout.resolve("mvn"), "#!/bin/sh\n" + maven)
