@@ -9,7 +9,7 @@ import java.security.SecureRandom;
 public final class Passwords {
   /** OWASP's recommendation for Argon2id: 19 MiB, two passes, one lane. */
   public static final Argon2Function ARGON2ID =
-      Argon2Function.getInstance(19_456, 2, 1, 32, Argon2.ID);
+      Argon2Template.shrink(Argon2Function.getInstance(19_456, 2, 1, 32, Argon2.ID));
 
   private static final int SALT_BYTES = 16;
 
