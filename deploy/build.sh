@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # The launcher's build in a checkout; packages don't contain it. The launcher sources this file, so that a signal to the launcher also
 # ends the build. It provides root, java_home, say and die.
+set -eu
 : "${root:?}" "${java_home:?}"
 target=$root/deploy/target
 state=$target/launcher

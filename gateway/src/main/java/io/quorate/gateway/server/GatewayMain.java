@@ -1,7 +1,8 @@
 package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
-import io.quorate.proto.settings.CompilerPriority;
+import io.quorate.proto.jvm.CompilerPriority;
+import io.quorate.proto.jvm.ElasticHeap;
 import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.settings.ReloadSignal;
 import io.quorate.proto.settings.SoftwareVersion;
@@ -48,6 +49,7 @@ public final class GatewayMain {
     }
     log.info("version {}, configuration: {}", SoftwareVersion.current(), config.get().settings());
     CompilerPriority.lower();
+    ElasticHeap.start();
     try {
       run(config);
       signal.serve(config);

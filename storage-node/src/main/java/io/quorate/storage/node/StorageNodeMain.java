@@ -2,7 +2,8 @@ package io.quorate.storage.node;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.settings.CompilerPriority;
+import io.quorate.proto.jvm.CompilerPriority;
+import io.quorate.proto.jvm.ElasticHeap;
 import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.settings.ReloadSignal;
 import io.quorate.proto.settings.SoftwareVersion;
@@ -99,6 +100,7 @@ public final class StorageNodeMain {
   private static void run(LiveConfig<NodeConfig> config) {
     LOG.info("version {}, configuration: {}", SoftwareVersion.current(), config.get().settings());
     CompilerPriority.lower();
+    ElasticHeap.start();
     StorageNode node = StorageNode.start(config);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, 0), "stop"));
     var unused =

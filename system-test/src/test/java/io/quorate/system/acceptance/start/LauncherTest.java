@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,15 +31,18 @@ final class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "node, 16g, 2, '', 384, 384",
-    "node, 512m, 2, '', 256, 256",
+    "node, 16g, 2, '', 24, 384",
+    "node, 512m, 2, '', 24, 256",
+    "node, 256m, 2, '', 128, 128",
+    "node, 16g, 2, -XX:+DisableExplicitGC, 384, 384",
+    "node, 16g, 2, -Xmn32m, 384, 384",
     "node, 16g, 2, -Xmx1g, 1024, 1024",
     "node, 16g, 2, -Xms2g, 2048, 2048",
     "node, 16g, 2, -Xms128m -Xmx1g, 128, 1024",
     "node, 2g, 2, -XX:MaxRAMPercentage=75, 1536, 1536",
-    "gateway, 16g, 1, '', 256, 256",
-    "gateway, 16g, 8, '', 1024, 1024",
-    "gateway, 1g, 64, '', 512, 512",
+    "gateway, 16g, 1, '', 24, 256",
+    "gateway, 16g, 8, '', 24, 1024",
+    "gateway, 1g, 64, '', 24, 512",
     "gateway, 1g, 64, -Xmx768m, 768, 768"
   })
   void theHeapFollowsTheUsersFlagsOrElseTheLimits(
@@ -62,6 +67,31 @@ final class LauncherTest {
     assertThat(flags("node", "", Map.of()))
         .containsEntry("UseSerialGC", "true")
         .containsEntry("MaxNewSize", Long.toString(64 << 20));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node, 16g, 5", "node, 512m, 3", "gateway, 16g, 3"})
+  void theRatioOfTheGenerationsLetsTheYoungOneReachItsFullSize(
+      String server, String memory, String ratio) throws Exception {
+    assertThat(flags(server, "-XX:ActiveProcessorCount=2 -XX:MaxRAM=" + memory, Map.of()))
+        .containsEntry("NewRatio", ratio);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TrimNativeHeapInterval, true", "AnotherOption, false"})
+  @EnabledOnOs(OS.LINUX)
+  void theNativeHeapIsTrimmedOnlyIfTheJvmHasThatOption(String option, boolean isTrimmed)
+      throws Exception {
+    installFakeJava("storage-node", 17, "echo \" uint " + option + " = 0 $*\"");
+    Map<String, String> environment =
+        Map.of("JAVA_HOME", lib.toString(), "QUORATE_LIB", lib.toString());
+    List<String> command = Distribution.find().command("node", "--config", "unused.yaml");
+
+    String arguments = Command.run(command, environment, Await.PATIENCE).orFail().out();
+
+    assertThat(arguments.contains("-XX:TrimNativeHeapInterval="))
+        .as(arguments)
+        .isEqualTo(isTrimmed);
   }
 
   @Test

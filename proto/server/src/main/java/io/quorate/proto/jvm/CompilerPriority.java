@@ -1,4 +1,4 @@
-package io.quorate.proto.settings;
+package io.quorate.proto.jvm;
 
 import java.io.IOException;
 import java.io.InputStream;

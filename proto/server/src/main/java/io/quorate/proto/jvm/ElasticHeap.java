@@ -1,0 +1,60 @@
+package io.quorate.proto.jvm;
+
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Returns an idle server's unused heap to the system, and restores the full size under load. The
+ * launcher enables this unless the user sizes the heap. It runs on a daemon thread of its own.
+ */
+public final class ElasticHeap {
+  private static final Logger LOG = LoggerFactory.getLogger(ElasticHeap.class);
+
+  private static final String ENABLED = "quorate.heap.elastic";
+
+  private ElasticHeap() {}
+
+  /**
+   * Must run early. A heap can't shrink below its initial size, so the JVM starts with a small one,
+   * which this method grows while a collection is still cheap.
+   */
+  public static void start() {
+    if (Boolean.getBoolean(ENABLED)) {
+      SerialHeap.find().ifPresent(ElasticHeap::start);
+    }
+  }
+
+  private static void start(SerialHeap heap) {
+    heap.grow();
+    Thread thread = new Thread(() -> followLoad(heap), "elastic-heap");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static void followLoad(SerialHeap heap) {
+    HeapPolicy policy = new HeapPolicy();
+    try {
+      while (true) {
+        TimeUnit.SECONDS.sleep(HeapPolicy.CHECK_SECONDS);
+        switch (policy.next(heap.takeAllocatedBytes(), heap.survivedBytes(), heap.isShrunk())) {
+          case SHRINK -> resize("idle", heap::shrink);
+          case GROW -> resize("load", heap::grow);
+          case KEEP -> {}
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void resize(String reason, Runnable change) {
+    long startNanos = System.nanoTime();
+    change.run();
+    LOG.info(
+        "heap resized reason={} size_mib={} pause_ms={}",
+        reason,
+        Runtime.getRuntime().totalMemory() >> 20,
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+  }
+}

@@ -1,0 +1,68 @@
+package io.quorate.proto.jvm;
+
+/**
+ * Decides from the allocation rate when the heap shrinks and grows. Each change costs a full
+ * collection, so the two thresholds are far apart, and shrinking is rare. For one thread.
+ */
+final class HeapPolicy {
+  enum Step {
+    KEEP,
+    SHRINK,
+    GROW
+  }
+
+  static final int CHECK_SECONDS = 2;
+
+  private static final long IDLE_BYTES_PER_SECOND = 4 << 20;
+  private static final long BUSY_BYTES_PER_SECOND = 16 << 20;
+  private static final int IDLE_SECONDS = 60;
+  private static final int MAX_BACKOFF_SECONDS = 600;
+
+  /** A full collection's pause grows with the live objects. */
+  private static final long MAX_LIVE_BYTES = 64 << 20;
+
+  private long idleSeconds;
+  private long idleBytes;
+  private long secondsSinceShrink;
+
+  /** Doubles with each shrinking, so that a periodic load causes few pauses. */
+  private long backoffSeconds = IDLE_SECONDS / 2;
+
+  /** The least that a collection has left since the last shrinking. More was a passing load. */
+  private long liveBytes;
+
+  /**
+   * Is called every {@link #CHECK_SECONDS}.
+   *
+   * @param allocatedBytes since the last call
+   * @param survivedBytes what the last full collection has left
+   */
+  Step next(long allocatedBytes, long survivedBytes, boolean isShrunk) {
+    liveBytes = Math.min(liveBytes, survivedBytes);
+    secondsSinceShrink += CHECK_SECONDS;
+    idleSeconds += CHECK_SECONDS;
+    idleBytes += allocatedBytes;
+    if (allocatedBytes > BUSY_BYTES_PER_SECOND * CHECK_SECONDS) {
+      restartIdleTime();
+      return isShrunk ? Step.GROW : Step.KEEP;
+    }
+    if (idleSeconds < IDLE_SECONDS) {
+      return Step.KEEP;
+    }
+    boolean isIdle = idleBytes <= IDLE_BYTES_PER_SECOND * idleSeconds;
+    restartIdleTime();
+    boolean isCheap = liveBytes <= MAX_LIVE_BYTES && secondsSinceShrink >= backoffSeconds;
+    if (isShrunk || !isIdle || !isCheap) {
+      return Step.KEEP;
+    }
+    secondsSinceShrink = 0;
+    backoffSeconds = Math.min(2 * backoffSeconds, MAX_BACKOFF_SECONDS);
+    liveBytes = Long.MAX_VALUE;
+    return Step.SHRINK;
+  }
+
+  private void restartIdleTime() {
+    idleSeconds = 0;
+    idleBytes = 0;
+  }
+}
