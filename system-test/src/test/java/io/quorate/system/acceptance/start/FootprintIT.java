@@ -68,7 +68,7 @@ final class FootprintIT {
     try (DevCluster cluster = DevCluster.start("smallest", options);
         QuorateClient client = cluster.client("default")) {
       writeBurst(client);
-      assertThat(residentMib(cluster.node("n1")) + residentMib(cluster.gateway())).isLessThan(640);
+      assertThat(residentMib(cluster.node("n1")) + residentMib(cluster.gateway())).isLessThan(512);
 
       cluster.node("n1").kill();
       cluster.startAgain();

@@ -115,11 +115,11 @@ final class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "node, 2, '', 60, 500",
-    "gateway, 2, '', 60, 1000",
-    "node, 3, '', 60, 2500",
-    "gateway, 3, '', 60, 2500",
-    "node, 2, -XX:InlineSmallCode=2500, 60, 2500",
+    "node, 2, '', 120, 500",
+    "gateway, 2, '', 120, 1000",
+    "node, 3, '', 120, 2500",
+    "gateway, 3, '', 120, 2500",
+    "node, 2, -XX:InlineSmallCode=2500, 120, 2500",
     "node, 2, -XX:Tier4InvocationThreshold=9000, 200, 500"
   })
   void serversCompileEarlyAndInlineLittleOnFewCoresUnlessTheUserDecides(
