@@ -1,9 +1,15 @@
 package io.quorate.client;
 
+import com.google.protobuf.Int32Value;
 import io.quorate.proto.grpc.GroupLeader;
+import io.quorate.proto.grpc.NearestReplica;
+import io.quorate.proto.grpc.ReplicaProbe;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -27,6 +33,7 @@ final class Direct {
 
   private volatile boolean closed;
   private final Map<String, GroupLeader> leaders = new ConcurrentHashMap<>();
+  private final Map<String, NearestReplica> nearest = new ConcurrentHashMap<>();
   private final Map<String, Long> restingUntilNanos = new ConcurrentHashMap<>();
   private final LongAdder answered = new LongAdder();
 
@@ -124,6 +131,39 @@ final class Direct {
     synchronized (leader) {
       note.accept(leader);
     }
+  }
+
+  NearestReplica nearest(String groupId) {
+    return nearest.computeIfAbsent(groupId, id -> new NearestReplica());
+  }
+
+  /** Sends the probes by which later stale reads find their replica. */
+  void probeIfDue(String groupId, List<String> replicas, Tokens tokens) {
+    NearestReplica choice = nearest(groupId);
+    for (String address : choice.takeDueProbes(replicas, System.nanoTime())) {
+      long sentNanos = System.nanoTime();
+      var unused =
+          nodes
+              .call(
+                  address,
+                  ReplicaProbe.METHOD,
+                  ReplicaProbe.request(groupId),
+                  tokens,
+                  Duration.ofMillis(ReplicaProbe.TIMEOUT_MS))
+              .orTimeout(ReplicaProbe.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+              .whenComplete(
+                  (reply, timeout) ->
+                      choice.probed(address, result(reply), System.nanoTime() - sentNanos));
+    }
+  }
+
+  private static ReplicaProbe.Result result(@Nullable NodeReply<Int32Value> reply) {
+    if (reply instanceof NodeReply.Answered<Int32Value> status) {
+      return ReplicaProbe.result(status.message());
+    }
+    return reply instanceof NodeReply.Refused<Int32Value> refused
+        ? ReplicaProbe.result(refused.code())
+        : ReplicaProbe.Result.FAILED;
   }
 
   void countAnswer() {

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One attempt of a call on storage nodes: it goes to the cached leader of the key's group, follows
- * redirects, and falls back to the gateway.
+ * redirects, and falls back to the gateway. A stale read goes to the nearest replica instead.
  *
  * <p>A fallback after a node may have applied a write could apply it twice. So an unknown outcome
  * ends the attempt, and {@link Attempts} decides on a retry.
@@ -55,10 +55,18 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   }
 
   CompletableFuture<AttemptResult<T>> start() {
+    guarded(() -> ask(target()));
+    return this;
+  }
+
+  private String target() {
     String group = route.groupId();
     List<String> replicas = route.routes().replicas(group);
-    guarded(() -> ask(direct.leader(group, leader -> leader.target(replicas, System.nanoTime()))));
-    return this;
+    if (!call.isStaleRead()) {
+      return direct.leader(group, leader -> leader.target(replicas, System.nanoTime()));
+    }
+    direct.probeIfDue(group, replicas, tokens);
+    return direct.nearest(group).target(replicas, System.nanoTime());
   }
 
   private Duration remaining() {
@@ -91,7 +99,7 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   private void judge(String address, NodeReply<R> reply) {
     long now = System.nanoTime();
     if (reply instanceof Answered<R> answered) {
-      leads(address);
+      served(address);
       complete(read(answered.message()));
     } else if (reply instanceof Refused<R> refused) {
       direct.table().heard(refused.epoch());
@@ -126,6 +134,7 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
     switch (refused.code()) {
       case NOT_LEADER -> redirected(address, refused.leader());
       case STALE_EPOCH -> {
+        avoidForStaleReads(address);
         direct.table().suspect();
         throughGateway();
       }
@@ -136,7 +145,7 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
       default -> {
         T absent = call.absent();
         if (refused.code() == ErrorCode.NOT_FOUND && absent != null) {
-          leads(address);
+          served(address);
           complete(new AttemptResult.Answered<>(absent));
         } else {
           ProblemDetails details =
@@ -151,6 +160,7 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   }
 
   private void redirected(String address, String named) {
+    avoidForStaleReads(address);
     String hint = route.routes().isNode(named) ? named : "";
     boolean isNews =
         direct.leader(route.groupId(), leader -> leader.refused(address, hint, System.nanoTime()));
@@ -161,14 +171,25 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
     }
   }
 
-  private void leads(String address) {
+  private void served(String address) {
     direct.countAnswer();
-    direct.noteLeader(route.groupId(), leader -> leader.answered(address));
+    if (call.isStaleRead()) {
+      direct.nearest(route.groupId()).served(address);
+    } else {
+      direct.noteLeader(route.groupId(), leader -> leader.answered(address));
+    }
   }
 
   private void fails(String address, long nowNanos) {
+    avoidForStaleReads(address);
     direct.table().suspect();
     direct.noteLeader(route.groupId(), leader -> leader.failed(address, nowNanos));
+  }
+
+  private void avoidForStaleReads(String address) {
+    if (call.isStaleRead()) {
+      direct.nearest(route.groupId()).failed(address, System.nanoTime());
+    }
   }
 
   private void throughGateway() {

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.proto.grpc.Method;
+import io.quorate.v1.GetRequest;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,5 +21,10 @@ record DirectCall<Q, R, T>(
   /** Creates a call whose keys are all in the group of this one. */
   DirectCall(byte[] key, Method<Q, R> method, Q message, Function<R, T> read, @Nullable T absent) {
     this(routes -> routes.groupOf(key), method, message, read, absent);
+  }
+
+  /** Whether any replica can serve it. */
+  boolean isStaleRead() {
+    return message instanceof GetRequest get && get.getStale();
   }
 }

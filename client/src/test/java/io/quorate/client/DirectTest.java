@@ -311,4 +311,23 @@ class DirectTest {
         .filter(thread -> thread.getName().startsWith("vert.x-eventloop") && thread.isDaemon())
         .count();
   }
+
+  @Test
+  void staleReadsFindTheReplicaThatHasCaughtUpAndWritesStayWithTheLeader() throws Exception {
+    String both = "\"n0\",\"n1\"";
+    first.isBehind = true;
+    Kv kv = open(routing(both, both, first, second));
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    do {
+      assertThat(System.nanoTime()).isLessThan(deadline);
+      first.asked.clear();
+      for (int i = 0; i < 4; i++) {
+        assertThat(kv.get(KEY, ReadOptions.allowStale())).isPresent();
+      }
+    } while (!first.asked.isEmpty());
+
+    kv.put(KEY, KEY);
+
+    assertThat(first.requestIds()).hasSize(1);
+  }
 }

@@ -1,8 +1,10 @@
 package io.quorate.client;
 
+import com.google.protobuf.Int32Value;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.grpc.ReplicaProbe;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
 import io.quorate.v1.BatchResult;
@@ -44,6 +46,7 @@ final class FakeNode implements AutoCloseable {
   final List<String> authorizations = new CopyOnWriteArrayList<>();
   volatile Mood mood = Mood.SERVING;
   volatile boolean isSilent;
+  volatile boolean isBehind;
 
   FakeNode() {
     GrpcServer grpc = GrpcServer.server(vertx);
@@ -57,6 +60,9 @@ final class FakeNode implements AutoCloseable {
     serve(grpc, PublicMethods.KV_PUT, put -> PutResponse.newBuilder().setModRevision(8).build());
     serve(grpc, PublicMethods.KV_BATCH, FakeNode::batch);
     serve(grpc, PublicMethods.KV_TXN, txn -> TxnResponse.newBuilder().setTransactionId(12).build());
+    grpc.callHandler(
+        ReplicaProbe.METHOD.server(),
+        call -> call.handler(probe -> call.response().end(Int32Value.of(isBehind ? 2 : 1))));
     server =
         vertx
             .createHttpServer()

@@ -16,6 +16,7 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.grpc.GroupLeader;
+import io.quorate.proto.grpc.NearestReplica;
 import io.quorate.proto.pipeline.Pipeline;
 import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
@@ -114,7 +115,7 @@ final class GroupBatcher<O, R> {
   private final ResponseSizes responseSizes;
   private final Rerouter<O, R> rerouter;
   private final BatchQueue<O, R> queue;
-  private final ReplicaRotation rotation = new ReplicaRotation();
+  private final NearestReplica nearest;
   private final Set<Frame<O, R>> inFlight = new LinkedHashSet<>();
 
   /** The frames that wait at the leader. {@link TenantLoad} bounds their number. */
@@ -139,6 +140,7 @@ final class GroupBatcher<O, R> {
       BatchType<O, R> type,
       Shared shared,
       GroupLeader leader,
+      NearestReplica nearest,
       GroupSharing sharing,
       GroupDelay delay,
       boolean isOfOneTenant,
@@ -150,6 +152,7 @@ final class GroupBatcher<O, R> {
     this.shared = shared;
     this.timer = shared.timer();
     this.leader = leader;
+    this.nearest = nearest;
     this.sharing = sharing;
     this.delay = delay;
     this.isOfOneTenant = isOfOneTenant;
@@ -401,9 +404,11 @@ final class GroupBatcher<O, R> {
   }
 
   private String target(long now) {
-    return traits.anyReplica()
-        ? rotation.target(group.replicas(), now)
-        : leader.target(group.replicas(), now);
+    if (!traits.anyReplica()) {
+      return leader.target(group.replicas(), now);
+    }
+    new ReplicaProber(shared.nodes(), timer).probeIfDue(group, nearest);
+    return nearest.target(group.replicas(), now);
   }
 
   private void completed(
@@ -499,9 +504,9 @@ final class GroupBatcher<O, R> {
       leader.answered(frame.nodeId());
     } else if (results.stream().anyMatch(result -> type.refusal(result) == ErrorCode.STALE_EPOCH)) {
       // The replica may be too far behind to know the shard.
-      rotation.failed(frame.nodeId(), timer.nanoTime());
+      nearest.failed(frame.nodeId(), timer.nanoTime());
     } else {
-      rotation.served(frame.nodeId());
+      nearest.served(frame.nodeId());
     }
     lastFailure = null;
     isLeaderless = false;
@@ -543,7 +548,9 @@ final class GroupBatcher<O, R> {
     recordTimes(frame, code, null);
     lastFailure = code.error(detail);
     isLeaderless = code == ErrorCode.NOT_LEADER || (isLeaderless && code == ErrorCode.UNAVAILABLE);
-    rotation.failed(frame.nodeId(), now);
+    if (traits.anyReplica()) {
+      nearest.failed(frame.nodeId(), now);
+    }
     switch (code) {
       case NOT_LEADER -> retry(frame, leader.refused(frame.nodeId(), hint, now));
       case UNAVAILABLE, REPLICA_FAILED -> {

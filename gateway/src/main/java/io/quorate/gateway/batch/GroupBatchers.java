@@ -3,6 +3,7 @@ package io.quorate.gateway.batch;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GroupLeader;
+import io.quorate.proto.grpc.NearestReplica;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.RoutingTable;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ final class GroupBatchers {
 
   private static final class Group {
     final GroupLeader leader = new GroupLeader();
+    final NearestReplica nearest = new NearestReplica();
     final GroupSharing sharing = new GroupSharing();
     final GroupDelay delay = new GroupDelay();
 
@@ -72,6 +74,7 @@ final class GroupBatchers {
                         type,
                         shared,
                         group.leader,
+                        group.nearest,
                         group.sharing,
                         group.delay,
                         !isCommon,

@@ -2,6 +2,7 @@ package io.quorate.gateway.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Int32Value;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.kv.Batches;
@@ -14,6 +15,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.CallFrames;
@@ -354,11 +356,36 @@ final class DispatcherTest {
   }
 
   @Test
-  void staleReadsStayWithTheReplicaThatServesAndLaterTryTheOthersAgain() {
+  void staleReadsStayWithTheReplicaThatServesUntilAProbeFindsABetterOne() {
     assertThat(staleReadServedBy("n3")).containsExactly("n1", "n2", "n3");
     assertThat(staleReadServedBy("n3")).containsExactly("n3");
     loop.advance(10_000);
-    assertThat(staleReadServedBy("n3")).containsExactly("n1", "n3");
+    assertThat(staleReadServedBy("n3")).containsExactly("n3");
+    nodes.probes.get("n1").complete(Int32Value.of(ServingStatus.SERVING_VALUE));
+    assertThat(staleReadServedBy("n1")).containsExactly("n1");
+  }
+
+  @Test
+  void staleReadsGoToTheNearestReplicaThatHasCaughtUpOrIsTooOldToSay() {
+    assertThat(staleReadServedBy("n1")).containsExactly("n1");
+    nodes.probes.get("n1").complete(Int32Value.of(ServingStatus.NOT_SERVING_VALUE));
+    loop.advance(30);
+    nodes.probes.get("n3").fail(ErrorCode.NOT_FOUND.error("no such service"));
+    loop.advance(50);
+    nodes.probes.get("n2").complete(Int32Value.of(ServingStatus.SERVING_VALUE));
+    for (int i = 0; i < 3; i++) {
+      assertThat(staleReadServedBy("n3")).containsExactly("n3");
+    }
+  }
+
+  @Test
+  void probesEndWithTheStaleReads() {
+    assertThat(staleReadServedBy("n1")).containsExactly("n1");
+    nodes.probes.clear();
+    loop.advance(60_000);
+    put("a");
+    loop.run();
+    assertThat(nodes.probes).isEmpty();
   }
 
   /** Returns the nodes that were called. */

@@ -10,6 +10,7 @@ import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.ReplicaProbe;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
@@ -22,7 +23,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Calls that wait until a test answers them. */
 final class FakeNodes implements NodeClient {
@@ -89,6 +92,9 @@ final class FakeNodes implements NodeClient {
 
   final List<Call> calls = new ArrayList<>();
 
+  /** The last probe of each node. */
+  final Map<String, Promise<Object>> probes = new HashMap<>();
+
   /** What a get finds. */
   static ReadResult value(int bytes) {
     return new ReadResult.Found(new Entry(new byte[] {'k'}, new byte[bytes], 7, 7, 1));
@@ -98,7 +104,11 @@ final class FakeNodes implements NodeClient {
   @SuppressWarnings("unchecked")
   public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
     Promise<Object> promise = Promise.promise();
-    calls.add(new Call(nodeId, (Buffer) request, promise, timeoutMs));
+    if (method.equals(ReplicaProbe.METHOD)) {
+      probes.put(nodeId, promise);
+    } else {
+      calls.add(new Call(nodeId, (Buffer) request, promise, timeoutMs));
+    }
     return (Future<R>) promise.future();
   }
 

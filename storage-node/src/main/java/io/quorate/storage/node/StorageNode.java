@@ -227,8 +227,12 @@ public final class StorageNode {
             process.clock::tokenTimeMs,
             process.memory,
             process.registry),
-        new HealthService(this::readiness),
+        new HealthService(this::readiness, this::hasCurrentReplica),
         new ReflectionService());
+  }
+
+  private boolean hasCurrentReplica(String groupId) {
+    return local.replicas.serving(groupId).filter(group -> group.replica().isCurrent()).isPresent();
   }
 
   private Optional<String> refusalAsDuplicate(NodeState state) {

@@ -76,6 +76,9 @@ public interface RaftReplica extends AutoCloseable {
    */
   boolean isCatchingUp();
 
+  /** Whether this replica leads, or hears from its leader and is at most a few seconds behind. */
+  boolean isCurrent();
+
   /** Whether this replica needs its leader's snapshot, and the download makes no progress. */
   boolean isCopyStalled();
 

@@ -2,6 +2,8 @@ package io.quorate.storage.service.api;
 
 import io.quorate.internal.v1.health.HealthCheckRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse;
+import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
+import io.quorate.proto.grpc.ReplicaProbe;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.PublicServices;
 import io.quorate.storage.cluster.health.Readiness;
@@ -10,11 +12,17 @@ import io.quorate.storage.cluster.rpc.ServedCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code grpc.health.v1}: the node's readiness, for probes that speak gRPC. */
-public record HealthService(Supplier<Readiness> readiness) implements Service {
+/**
+ * {@code grpc.health.v1}: the node's readiness, for probes that speak gRPC.
+ *
+ * @param isCurrent whether this node has a caught-up replica of a group, for a {@link ReplicaProbe}
+ */
+public record HealthService(Supplier<Readiness> readiness, Predicate<String> isCurrent)
+    implements Service {
   private static final long WATCH_INTERVAL_MS = 1_000;
 
   @Override
@@ -24,6 +32,12 @@ public record HealthService(Supplier<Readiness> readiness) implements Service {
   }
 
   private HealthCheckResponse check(HealthCheckRequest request) {
+    if (request.getService().startsWith(ReplicaProbe.SERVICE_PREFIX)) {
+      String groupId = request.getService().substring(ReplicaProbe.SERVICE_PREFIX.length());
+      return HealthCheckResponse.newBuilder()
+          .setStatus(isCurrent.test(groupId) ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
+          .build();
+    }
     return PublicServices.NODE.check(request, readiness.get().isReady());
   }
 

@@ -68,4 +68,9 @@ public interface FakeReplica extends RaftReplica {
   default boolean dropUpTo(long index) {
     throw new UnsupportedOperationException();
   }
+
+  @Override
+  default boolean isCurrent() {
+    return leaderId() != null && !isCatchingUp();
+  }
 }

@@ -34,7 +34,8 @@ final class HealthServiceTest {
             () -> {
               checks.incrementAndGet();
               return new Readiness(List.of(), List.of());
-            })
+            },
+            groupId -> false)
         .bind(grpc);
     HttpServer server =
         vertx

@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
  * tell, because that never passes the end of its own log, so this uses the leader's.
  *
  * <p>Under load, a follower always lacks the newest entries. It has therefore caught up once it has
- * applied what was committed a few seconds ago, and that is final. Thread-safe.
+ * applied what was committed a few seconds ago, and that is final. Later lag only makes it {@link
+ * #isLagging lagging}. Thread-safe.
  */
 final class CatchUp {
   static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -21,6 +22,9 @@ final class CatchUp {
 
   private long awaitedNanos;
 
+  /** Whether the index before {@link #awaitedIndex} was applied late, with more entries pending. */
+  private boolean wasLate;
+
   CatchUp(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
@@ -31,12 +35,16 @@ final class CatchUp {
    * @param committedIndex the leader's; 0 if it has committed nothing since its start
    */
   synchronized void heard(long committedIndex, long appliedIndex) {
-    if (committedIndex == 0 || appliedIndex < awaitedIndex) {
+    // After a recovery, the group may never commit the awaited index again.
+    long neededIndex = isDone ? Math.min(awaitedIndex, committedIndex) : awaitedIndex;
+    if (committedIndex == 0 || appliedIndex < neededIndex) {
       return;
     }
     long nowNanos = nanoClock.getAsLong();
-    if (appliedIndex >= committedIndex
-        || (awaitedIndex > 0 && nowNanos - awaitedNanos <= MAX_LAG_NANOS)) {
+    wasLate =
+        appliedIndex < committedIndex
+            && (awaitedIndex == 0 || nowNanos - awaitedNanos > MAX_LAG_NANOS);
+    if (!wasLate) {
       isDone = true;
     }
     awaitedIndex = committedIndex;
@@ -50,5 +58,11 @@ final class CatchUp {
 
   boolean isDone() {
     return isDone;
+  }
+
+  /** Whether the follower currently applies entries more than a few seconds after their commit. */
+  synchronized boolean isLagging(long appliedIndex) {
+    return appliedIndex < awaitedIndex
+        && (wasLate || nanoClock.getAsLong() - awaitedNanos > MAX_LAG_NANOS);
   }
 }

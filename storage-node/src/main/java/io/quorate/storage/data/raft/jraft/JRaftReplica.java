@@ -339,6 +339,11 @@ final class JRaftReplica implements RaftReplica {
   }
 
   @Override
+  public boolean isCurrent() {
+    return isLeader() || (leaderId() != null && !isCatchingUp() && !node.isLagging());
+  }
+
+  @Override
   public boolean isCopyStalled() {
     return snapshots.download().isStalled();
   }

@@ -158,6 +158,10 @@ final class ReplicaNode extends NodeImpl {
     return snapshotQueued.getAsBoolean();
   }
 
+  boolean isLagging() {
+    return catchUp.isLagging(appliedIndexWhileActive());
+  }
+
   CatchUp catchUp() {
     return catchUp;
   }
@@ -273,7 +277,7 @@ final class ReplicaNode extends NodeImpl {
       if (RaftMessage.isHeartbeat(request)) {
         leaderCommitIndex = request.getCommittedIndex();
       }
-      if (!catchUp.isDone()) {
+      if (!catchUp.isDone() || RaftMessage.isHeartbeat(request)) {
         catchUp.heard(request.getCommittedIndex(), appliedIndexWhileActive());
       }
     }

@@ -49,4 +49,26 @@ class CatchUpTest {
     catchUp.heard(50_000, 100);
     assertThat(catchUp.isDone()).isTrue();
   }
+
+  @Test
+  void aFollowerLagsUntilItAppliesInTimeAgain() {
+    catchUp.heard(100, 100);
+    catchUp.heard(200, 150);
+    assertThat(catchUp.isLagging(150)).isFalse();
+    nowNanos += CatchUp.MAX_LAG_NANOS + 1;
+    assertThat(catchUp.isLagging(199)).isTrue();
+    catchUp.heard(900, 200);
+    assertThat(catchUp.isLagging(200)).isTrue();
+    catchUp.heard(950, 900);
+    assertThat(catchUp.isLagging(900)).isFalse();
+  }
+
+  @Test
+  void entriesThatARecoveryHasLostAreNoLag() {
+    catchUp.heard(100, 100);
+    catchUp.heard(900, 100);
+    nowNanos += CatchUp.MAX_LAG_NANOS + 1;
+    catchUp.heard(105, 105);
+    assertThat(catchUp.isLagging(105)).isFalse();
+  }
 }
