@@ -72,6 +72,7 @@ export const ACTIONS = {
   'autopilot.disable': 'Turn the autopilot off',
   'balancing.enable': 'Turn balancing on',
   'balancing.disable': 'Turn balancing off',
+  'leader_zones.set': 'Set the leader zones',
   'tenant.apply': 'Apply the definition of the tenant %',
   'tenant.accept_loss': 'Accept the lost shards of %',
   'tenant.lose_shards': 'Mark shards in % as lost',

@@ -12,6 +12,7 @@ import { badge, table, withCode } from '../components/parts.js';
 import { drainAction, removeNodeAction, restartAction } from './actions.js';
 import './add-node.js';
 import './autopilot.js';
+import './leader-zones.js';
 
 /**
  * @typedef {Api['Node']} Node
@@ -215,6 +216,7 @@ class Nodes extends OutagePage {
         }
       </div>
       ${this.outages(overview)}${this.notices()}${nodeTable(overview.nodes)}
+      ${overview.nodes.some((node) => node.zone) ? html`<q-leader-zones .session=${this.session} .overview=${overview}></q-leader-zones>` : nothing}
       <q-autopilot .session=${this.session} .overview=${overview}></q-autopilot>${this.dialog()}`;
   }
 }

@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       AutopilotCommand.class,
       TransferCommand.class,
+      LeaderZonesCommand.class,
       MemberCommand.Add.class,
       MemberCommand.Remove.class,
       MemberCommand.Promote.class,

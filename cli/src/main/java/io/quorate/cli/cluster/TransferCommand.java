@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
     name = "transfer",
     header = "Transfer the leadership of a group.",
     description = {
-      "Writes to the group pause during the transfer. Exit code 6: another change is in progress."
+      "Writes to the group pause during the transfer. Exit code 6: another change is in progress.",
+      "A leader outside the first leader zone moves back after five minutes."
     },
     footer = {
       "  quorate cluster transfer g1",

@@ -36,7 +36,7 @@ final class CommandHeadings {
                   "join-token rejoin replace drain decommission remove-node maintenance reload roll"),
               new Heading(
                   "Groups and their members",
-                  "voters add remove promote demote transfer add-group remove-group autopilot"),
+                  "voters add remove promote demote transfer leader-zones add-group remove-group autopilot"),
               new Heading("Repairs", "scrub repair recover raise-revisions")));
 
   private CommandHeadings() {}

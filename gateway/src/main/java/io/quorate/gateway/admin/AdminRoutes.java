@@ -23,6 +23,7 @@ import io.quorate.gateway.admin.cluster.MoveActions;
 import io.quorate.gateway.admin.cluster.NodeActions;
 import io.quorate.gateway.admin.cluster.SettingsActions;
 import io.quorate.gateway.admin.cluster.SnapshotActions;
+import io.quorate.gateway.admin.cluster.ZoneActions;
 import io.quorate.gateway.admin.health.ClusterProbe;
 import io.quorate.gateway.admin.health.ClusterView;
 import io.quorate.gateway.admin.health.EventStreams;
@@ -86,7 +87,7 @@ public record AdminRoutes(
     new ClusterActions(client, this::view, this::newestView).mount(routes);
     new NodeActions(client, this::view, this::newestView).mount(routes);
     new MachineActions(client, new AuthorityCalls(catalogs, nodes), clusterTime).mount(routes);
-    GroupActions groups = new GroupActions(nodes, this::view);
+    GroupActions groups = new GroupActions(catalogs, nodes, this::view);
     groups.mount(routes);
     new SnapshotActions(nodes, groups, clusterTime).mount(routes);
     new MemberActions(catalogs, client, trail, this::view, this::newestView).mount(routes);
@@ -106,6 +107,7 @@ public record AdminRoutes(
     new BackupStatusActions(backups, client).mount(routes);
 
     new AutopilotActions(catalogs, client).mount(routes);
+    new ZoneActions(catalogs, client, this::view).mount(routes);
     new IssuerActions(catalogs, client, issuers).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);
     TenantActions tenants = new TenantActions(catalogs, client, passwordHash);

@@ -21,6 +21,8 @@ record AppliedChange(CatalogChange request, CatalogChanged changed) {
     return switch (request.getChangeCase()) {
       case SET_AUTOPILOT -> view.getCluster().getAutopilot() == request.getSetAutopilot();
       case SET_BALANCING -> view.getCluster().getBalancingDisabled() != request.getSetBalancing();
+      case SET_LEADER_ZONES ->
+          view.getCluster().getLeaderZonesList().equals(request.getSetLeaderZones().getZonesList());
       case DELETE_ISSUER, DELETE_ROLE, REMOVE_NODE, ROTATE_SIGNING_KEY -> false;
       default ->
           switch (changed.getRecordCase()) {

@@ -22,6 +22,7 @@ import io.quorate.client.admin.SigningKeyRequests;
 import io.quorate.client.admin.TenantRequests;
 import io.quorate.client.admin.UserRequests;
 import io.quorate.client.admin.VersionRuleRequests;
+import io.quorate.client.admin.ZoneRequests;
 import io.quorate.proto.auth.Permission;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -102,6 +103,7 @@ public record AdminAction<R>(
             BackupFileRequests.class,
             BackupRequests.class,
             ClusterRequests.class,
+            ZoneRequests.class,
             DefinitionRequests.class,
             EtcdRequests.class,
             GroupRequests.class,

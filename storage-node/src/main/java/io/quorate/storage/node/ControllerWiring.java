@@ -83,6 +83,7 @@ final class ControllerWiring {
   final TransferRunner transfers;
   final RangeDeletionJournal deletions;
   final Founding founding;
+  final LeaderSpreader spreader;
 
   private final ProcessWiring process;
   private final NetworkWiring network;
@@ -138,7 +139,7 @@ final class ControllerWiring {
             usage,
             local.throttle);
     MembershipSteps members = new MembershipSteps(process.nodeId);
-    LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
+    spreader = new LeaderSpreader(process.nodeId);
     long electionTimeoutMs = config.raft().electionTimeoutMs();
     this.quorums =
         new QuorumProbe(

@@ -206,7 +206,7 @@ public final class StorageNode {
         new RevertService(replicas, feed),
         status.service,
         status.history,
-        new ReplicaService(replicas, local.archives),
+        new ReplicaService(replicas, local.archives, controller.spreader),
         new ScrubService(replicas, local.scrubber),
         new BackupService(controller.backups.store(), feed),
         new BackupTransferService(controller.transfers),

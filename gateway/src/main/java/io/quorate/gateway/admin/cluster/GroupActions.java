@@ -18,6 +18,7 @@ import io.quorate.client.admin.ScrubList;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.NodeFanOut;
 import io.quorate.gateway.admin.health.ClusterView;
+import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.ScrubRequest;
@@ -26,6 +27,7 @@ import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.health.GroupMembers;
+import io.quorate.proto.placement.ZonePreference;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
@@ -40,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param views supplies a recent view of the cluster
  */
-public record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
+public record GroupActions(
+    CatalogSource catalogs, NodeClient nodes, Supplier<Future<ClusterView>> views) {
   private static final long TRANSFER_TIMEOUT_MS = 10_000;
   private static final long COMPACT_TIMEOUT_MS = 10_000;
 
@@ -66,11 +69,9 @@ public record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views
   private Future<Leadership> transfer(GroupInfo group, TransferLeader request) {
     String target = request.target();
     String leader = leaderOf(group);
-    if (target != null) {
+    ZonePreference preference = ZonePreference.of(catalogs.current());
+    if (target != null && !target.equals(leader)) {
       MemberInfo member = memberOf(group, target);
-      if (target.equals(leader)) {
-        return Future.succeededFuture(new Leadership(group.groupId(), leader));
-      }
       if (member.learner() || !GroupMembers.isUp(member)) {
         throw ErrorCode.CONFLICT.error(
             "%s can't lead %s: it is %s"
@@ -78,7 +79,7 @@ public record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views
                     target, group.groupId(), member.learner() ? "a learner" : member.state()));
       }
     }
-    String successor = target == null ? successorOf(group) : target;
+    String successor = target == null ? successorOf(group, preference) : target;
     if (request.dryRun()) {
       return Future.succeededFuture(new Leadership(group.groupId(), successor));
     }
@@ -87,18 +88,34 @@ public record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views
             .setGroupId(group.groupId())
             .setTargetNodeId(successor)
             .build();
-    return nodes
-        .call(leader, Methods.NODE_TRANSFER_LEADER, transfer, TRANSFER_TIMEOUT_MS)
+    Future<?> held = hold(transfer, preference);
+    if (successor.equals(leader)) {
+      return held.map(new Leadership(group.groupId(), leader));
+    }
+    return held.compose(
+            done -> nodes.call(leader, Methods.NODE_TRANSFER_LEADER, transfer, TRANSFER_TIMEOUT_MS))
         .map(transferred -> new Leadership(group.groupId(), transferred.getLeaderId()));
   }
 
-  /** The follower that is most caught up. */
-  private static String successorOf(GroupInfo group) {
+  /** Keeps a target outside the best leader zone from handing the leadership back at once. */
+  private Future<?> hold(TransferLeaderRequest transfer, ZonePreference preference) {
+    String target = transfer.getTargetNodeId();
+    if (preference.rank(target) == 0) {
+      return Future.succeededFuture();
+    }
+    TransferLeaderRequest notice =
+        transfer.toBuilder().addAllOverriddenZones(preference.zones()).build();
+    return nodes.call(target, Methods.NODE_TRANSFER_LEADER, notice, TRANSFER_TIMEOUT_MS);
+  }
+
+  /** The follower that is most caught up, in the best leader zone that has one. */
+  private static String successorOf(GroupInfo group, ZonePreference preference) {
     return group.members().stream()
         .filter(member -> !member.learner() && GroupMembers.isUp(member))
         .filter(member -> !member.nodeId().equals(group.leader()))
         .max(
             Comparator.comparing(GroupMembers::isFollowing)
+                .thenComparingInt(member -> -preference.rank(member.nodeId()))
                 .thenComparingLong(MemberInfo::appliedIndex))
         .orElseThrow(
             () -> ErrorCode.CONFLICT.error("no other voter of " + group.groupId() + " is up"))

@@ -15,6 +15,7 @@ import io.quorate.proto.health.GroupMembers;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.job.ObservedJobs;
 import java.lang.module.ModuleDescriptor.Version;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -81,10 +82,12 @@ public record ClusterView(
             groups.stream().mapToInt(GroupInfo::failuresTolerated).min().orElse(0),
             catalog.getCluster().getFormatLevel(),
             holdingFormatBack(observation));
+    List<Finding> notices = new ArrayList<>(RevisionAssessment.notices(catalog, groups));
+    notices.addAll(LeaderZoneAssessment.notices(catalog, groups));
     return new ClusterView(
         checkedAt,
         cluster,
-        new Health(state, checkedAt, findings, RevisionAssessment.notices(catalog, groups)),
+        new Health(state, checkedAt, findings, notices),
         nodes,
         groups,
         jobs,

@@ -513,4 +513,18 @@ final class ClusterViewTest {
           .isEqualTo(etcd ? List.of("long_revisions g1") : List.of());
     }
   }
+
+  @Test
+  void leadersOutsideTheirZoneAreNoticesOfAHealthyCluster() {
+    TestCluster cluster = new TestCluster(3, Map.of("n1", "a", "n2", "b", "n3", "c"));
+    ClusterView view = cluster.view(catalog -> catalog.getClusterBuilder().addLeaderZones("a"));
+    assertThat(view.health().healthy()).isTrue();
+    assertThat(view.health().notices())
+        .extracting(notice -> notice.code() + " " + notice.subject())
+        .containsExactly("leader_outside_zone g1");
+    view = cluster.view(catalog -> catalog.getClusterBuilder().addLeaderZones("gone"));
+    assertThat(view.health().notices())
+        .extracting(notice -> notice.code() + " " + notice.subject())
+        .containsExactly("leader_zone_without_voter meta, g1");
+  }
 }

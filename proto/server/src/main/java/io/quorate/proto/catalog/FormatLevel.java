@@ -61,7 +61,7 @@ public enum FormatLevel {
 
   /**
    * Request ids that outlast their responses, conditional changes of rights, rejoining nodes,
-   * changes of a TTL without the value, parallel commits, and registered machines.
+   * changes of a TTL without the value, parallel commits, registered machines, and leader zones.
    */
   OPERATIONS(15);
 

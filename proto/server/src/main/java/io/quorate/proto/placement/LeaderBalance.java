@@ -44,7 +44,7 @@ public final class LeaderBalance {
    * Picks the transfer that improves the balance most; ties go to the preferred leader.
    *
    * @param reported how many groups each node leads in the whole cluster; up to two seconds old
-   * @param isDraining whether the node is being drained of leaders, regardless of the balance
+   * @param isDraining whether the node gives up each group with a target, regardless of the balance
    */
   public static Optional<Transfer> next(
       String selfId,

@@ -23,6 +23,7 @@ import io.quorate.storage.control.admin.tenant.TenantUpdate;
 import io.quorate.storage.control.admin.tenant.VersionRuleChanges;
 import io.quorate.storage.control.admin.topology.AutopilotRules;
 import io.quorate.storage.control.admin.topology.GroupCreation;
+import io.quorate.storage.control.admin.topology.LeaderZoneChange;
 import io.quorate.storage.control.admin.topology.NodeChanges;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.AuditRetention;
@@ -153,6 +154,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setTenant(TenantLifecycle.shareGroups(change.getShareGroups(), catalog));
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);
       case SET_BALANCING -> AutopilotRules.setBalancing(change.getSetBalancing(), catalog);
+      case SET_LEADER_ZONES ->
+          LeaderZoneChange.set(change.getSetLeaderZones().getZonesList(), catalog);
       case SAVE_AUTOPILOT -> AutopilotRules.save(change.getSaveAutopilot(), catalog);
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       default -> Jobs.apply(change, answer, catalog, new TenantLimits(historyMs, ownerRestores));

@@ -131,7 +131,8 @@ record ReplicaBalance(ReplicaLayout layout) {
         relocations.add(new Relocation(group, from, to));
       }
     }
-    relocations.removeIf(relocation -> relocation.crowding() > 0 || to.isAvoided());
+    relocations.removeIf(
+        relocation -> relocation.crowding() > 0 || relocation.leavesLeaderZone() || to.isAvoided());
     if (relocations.isEmpty()) {
       return Optional.empty();
     }

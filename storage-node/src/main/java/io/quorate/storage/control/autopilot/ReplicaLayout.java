@@ -46,15 +46,22 @@ final class ReplicaLayout {
     final ObservedNode observed;
     final boolean isUp;
     final boolean hasFailedLately;
+    final boolean isInLeaderZone;
     final List<PlacedGroup> groups = new ArrayList<>();
     long bytes;
     long load;
     private long freeBytes;
 
-    private Host(NodeRecord record, ObservedNode observed, boolean isUp, long nowMs) {
+    private Host(
+        NodeRecord record,
+        ObservedNode observed,
+        boolean isUp,
+        boolean isInLeaderZone,
+        long nowMs) {
       this.record = record;
       this.observed = observed;
       this.isUp = isUp;
+      this.isInLeaderZone = isInLeaderZone;
       this.hasFailedLately = isWithin(AVOIDED_MS, record.getAvoidedAtMs(), nowMs);
       this.freeBytes = observed.getDiskFreeBytes();
     }
@@ -195,6 +202,17 @@ final class ReplicaLayout {
           Memberships.replaced(current.getLearnersList(), from.id(), to.id()));
     }
 
+    /** Whether the group then has a voter in the first leader zone. */
+    boolean hasVoterInLeaderZone() {
+      return group.hosts.stream()
+          .anyMatch(host -> group.isVoter(host) && (host == from ? to : host).isInLeaderZone);
+    }
+
+    /** Whether it takes the group's last voter out of the first leader zone. */
+    boolean leavesLeaderZone() {
+      return from.isInLeaderZone && !hasVoterInLeaderZone();
+    }
+
     /** Negative if the relocation spreads the group over more zones, and positive if over fewer. */
     int crowding() {
       return group.neighbours(to, from) - group.neighbours(from, from);
@@ -214,6 +232,7 @@ final class ReplicaLayout {
               node,
               observed.getNodesOrDefault(node.getNodeId(), ObservedNode.getDefaultInstance()),
               up.contains(node.getNodeId()),
+              view.getCluster().getLeaderZonesList().indexOf(node.getZone()) == 0,
               observed.getAtMs()));
     }
     Set<String> moving = Claims.of(view).names(Use.SHARD_COPY);
@@ -246,8 +265,8 @@ final class ReplicaLayout {
   }
 
   /**
-   * The best place for a replica: in a zone that the group lacks, and then with the least data and
-   * load.
+   * The best place for a replica: in a zone that the group lacks, above all the first leader zone,
+   * and then with the least data and load.
    */
   Optional<Relocation> bestRelocation(PlacedGroup group, Host from, double freeShare) {
     return hosts.values().stream()
@@ -255,6 +274,7 @@ final class ReplicaLayout {
         .min(
             Comparator.<Host, Boolean>comparing(Host::isAvoided)
                 .thenComparingInt(host -> group.neighbours(host, from))
+                .thenComparing(host -> !new Relocation(group, from, host).hasVoterInLeaderZone())
                 .thenComparingLong(host -> host.bytes)
                 .thenComparingLong(host -> host.load))
         .map(to -> new Relocation(group, from, to));

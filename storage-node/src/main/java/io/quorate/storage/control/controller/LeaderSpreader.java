@@ -2,11 +2,14 @@ package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.placement.LeaderBalance;
 import io.quorate.proto.placement.Placement;
+import io.quorate.proto.placement.ZonePreference;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -26,8 +29,13 @@ import org.slf4j.LoggerFactory;
  * Balances leaders over nodes. A new group's first leader transfers leadership to the preferred
  * leader, so that a new cluster does not start with all leaders on one node. Later, when a node has
  * come back after a failure, {@link LeaderBalance} rebalances slowly: one group at a time, and only
- * minutes after an election or an operator's transfer. On the reconciler thread, except for {@link
- * #firstLeaderReady} and {@link #setLeaderCounts}.
+ * minutes after an election or an operator's transfer.
+ *
+ * <p>Leader zones come before the balance: {@link ZoneReturn} moves leaders to better zones, and
+ * balancing stays among nodes of one rank. A drain comes before both.
+ *
+ * <p>On the reconciler thread, except for {@link #hold}, {@link #firstLeaderReady} and {@link
+ * #setLeaderCounts}.
  */
 public final class LeaderSpreader {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
@@ -44,6 +52,8 @@ public final class LeaderSpreader {
   // Group to the System.nanoTime since when this node leads it.
   private final Map<String, Long> ledSince = new HashMap<>();
   private volatile Map<String, Integer> leaderCounts = Map.of();
+  private final Map<String, ZoneReturn> returns = new ConcurrentHashMap<>();
+  private ZonePreference preference = ZonePreference.of(CatalogView.getDefaultInstance());
   private long lastSlot;
   private Set<String> draining = Set.of();
   private Set<String> joining = Set.of();
@@ -64,16 +74,72 @@ public final class LeaderSpreader {
     leaderCounts = counts;
   }
 
+  /** Called before an operator makes this replica the leader, despite these leader zones. */
+  public void hold(RaftReplica replica, List<String> overriddenZones) {
+    zoneReturn(replica).hold(overriddenZones, replica.status().term(), MonotonicClock.nowMs());
+  }
+
+  private ZoneReturn zoneReturn(RaftReplica replica) {
+    return returns.computeIfAbsent(replica.groupId(), groupId -> new ZoneReturn());
+  }
+
   void tick(Replicas replicas, CatalogView view) {
+    preference = ZonePreference.of(view);
+    returns.keySet().removeIf(groupId -> replicas.find(groupId).isEmpty());
     draining = LeaderBalance.draining(view);
     joining = LeaderBalance.joining(view);
     boolean isDraining = draining.contains(nodeId);
     if (!isDraining) {
       spreadNew(replicas, view);
+      if (preference.rank(nodeId) > 0 && replicas.led().findAny().isPresent()) {
+        returnToZone(replicas, view);
+      }
     }
     if (inFlight.toCompletableFuture().isDone() && (isDraining || isOwnNewSlot(view))) {
       balance(replicas, view, isDraining);
     }
+  }
+
+  /** Begins the next transfer to a better zone, to the node that leads the fewest groups there. */
+  private void returnToZone(Replicas replicas, CatalogView view) {
+    Set<String> excluded = new HashSet<>(draining);
+    excluded.addAll(joining);
+    view.getNodesList().stream()
+        .filter(node -> MembershipJob.isDrained(node, view))
+        .forEach(node -> excluded.add(node.getNodeId()));
+    List<LeaderBalance.LocalGroup> groups =
+        replicas.serving().map(group -> describeForZone(group.replica(), view, excluded)).toList();
+    if (inFlight.toCompletableFuture().isDone()) {
+      LeaderBalance.next(nodeId, groups, leaderCounts, true)
+          .ifPresent(next -> returnToZone(replicas, next));
+    }
+  }
+
+  private void returnToZone(Replicas replicas, LeaderBalance.Transfer next) {
+    replicas
+        .led(next.group().groupId())
+        .map(Group::replica)
+        .ifPresent(
+            replica -> {
+              zoneReturn(replica).attempted(MonotonicClock.nowMs());
+              transfer(replica, next.target());
+            });
+  }
+
+  private LeaderBalance.LocalGroup describeForZone(
+      RaftReplica replica, CatalogView view, Set<String> excluded) {
+    String groupId = replica.groupId();
+    Set<String> targets =
+        replica.isLeader()
+            ? zoneReturn(replica)
+                .targets(nodeId, replica.status(), preference, excluded, MonotonicClock.nowMs())
+            : Set.of();
+    // A change of members takes the leadership away from a voter that leaves.
+    boolean mayMove =
+        !targets.isEmpty()
+            && Memberships.group(view, groupId).filter(group -> !group.hasChange()).isPresent();
+    return new LeaderBalance.LocalGroup(
+        groupId, replica.leaderHint(), mayMove ? targets : Set.of(), "");
   }
 
   private boolean isOwnNewSlot(CatalogView view) {
@@ -129,6 +195,7 @@ public final class LeaderSpreader {
       if (group.isEmpty()
           || target.isEmpty()
           || target.equals(nodeId)
+          || preference.rank(target) != preference.rank(nodeId)
           || System.nanoTime() - entry.getValue() > 0) {
         i.remove();
       } else if (caughtUp(group.get().replica()).contains(target)) {
@@ -156,7 +223,8 @@ public final class LeaderSpreader {
 
   /**
    * The other voters that are caught up and not being drained. Joining nodes count only if this
-   * node is being drained and there is no other candidate.
+   * node is being drained and there is no other candidate. A drain chooses the best zone, and
+   * balancing keeps the rank.
    */
   private Set<String> caughtUp(RaftReplica replica) {
     RaftReplica.Status status = replica.status();
@@ -169,6 +237,8 @@ public final class LeaderSpreader {
             .collect(Collectors.toSet());
     Set<String> warm = new HashSet<>(ready);
     warm.removeAll(joining);
-    return warm.isEmpty() && draining.contains(nodeId) ? ready : warm;
+    return draining.contains(nodeId)
+        ? preference.best(warm.isEmpty() ? ready : warm)
+        : preference.withRank(preference.rank(nodeId), warm);
   }
 }

@@ -22,6 +22,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
+import io.quorate.storage.control.controller.LeaderSpreader;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.HistoryReport;
 import io.quorate.storage.data.group.WorkShares;
@@ -29,6 +30,7 @@ import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotArchives;
 import io.vertx.grpc.server.GrpcServer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -36,7 +38,8 @@ import java.util.concurrent.TimeUnit;
  * The methods of {@code quorate.internal.v1.Node} that operate on this node's replicas: leadership
  * transfers, compaction and snapshots.
  */
-public record ReplicaService(Replicas replicas, SnapshotArchives archives) implements Service {
+public record ReplicaService(Replicas replicas, SnapshotArchives archives, LeaderSpreader spreader)
+    implements Service {
 
   @Override
   public void bind(GrpcServer server) {
@@ -79,6 +82,11 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
   }
 
   private CompletionStage<TransferLeaderResponse> transferLeader(TransferLeaderRequest request) {
+    if (request.getOverriddenZonesCount() > 0) {
+      spreader.hold(
+          requireServing(request.getGroupId()).replica(), request.getOverriddenZonesList());
+      return CompletableFuture.completedStage(TransferLeaderResponse.getDefaultInstance());
+    }
     String target = request.getTargetNodeId();
     return requireLeading(request.getGroupId())
         .replica()

@@ -200,4 +200,22 @@ final class AutopilotTest {
     }
     assertThat(observed.getGroupsOrThrow("g1").getEntriesPerSecond()).isEqualTo(5);
   }
+
+  @Test
+  void balancingLeavesEachGroupItsVoterInTheLeaderZone() {
+    cluster.nodes.forEach((id, node) -> node.setZone("zone-" + id));
+    cluster.record.addLeaderZones("zone-n1");
+    assertThat(cluster.settle(60)).isPositive();
+    assertThat(cluster.bytesByNode()).containsEntry("n1", 4 * ModelCluster.GIB);
+  }
+
+  @Test
+  void aFailedVoterOfTheLeaderZoneIsReplacedInThatZone() {
+    cluster.nodes.forEach((id, node) -> node.setZone("zone-" + id));
+    String spare = cluster.addNode("zone-n1");
+    cluster.record.addLeaderZones("zone-n1");
+    cluster.down.add("n1");
+    assertThat(cluster.settle(60)).isPositive();
+    assertThat(cluster.bytesByNode()).containsEntry(spare, 4 * ModelCluster.GIB);
+  }
 }

@@ -42,7 +42,7 @@ final class OpenApiIT {
    * OperatorTasksIT}; or a backup: see {@code BackupGuideIT}; or a history that no example has
    * compacted: see {@code RevertIT}; or an identity provider: see {@code SingleSignOnIT}; or a
    * group that other tests don't share: see {@code GroupBackupIT}; or an authority: see {@code
-   * MachinesIT}.
+   * MachinesIT}; or zones: see {@code ZonesIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -59,6 +59,7 @@ final class OpenApiIT {
           "acceptLoss",
           "reserveGroups",
           "restartNodes",
+          "setLeaderZones",
           "getJob",
           "updateJob",
           "cancelJob",

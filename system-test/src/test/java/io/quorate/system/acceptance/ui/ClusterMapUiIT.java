@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
@@ -11,6 +12,7 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.testreport.LongTest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -39,6 +41,34 @@ final class ClusterMapUiIT {
   @AfterAll
   static void stop() {
     chromium.close();
+  }
+
+  @Test
+  void theLeaderZonesAreShownAndSet() {
+    try (GatewayOnFakes cluster = cluster(6, 3, 4, 0);
+        Screen screen = signIn(cluster)) {
+      List<String> sent = new ArrayList<>();
+      screen.page.route(
+          url -> url.endsWith("/v1/leader-zones"),
+          route -> {
+            if (route.request().method().equals("PUT")) {
+              sent.add(route.request().postData());
+              route.fulfill(new Route.FulfillOptions().setStatus(204));
+            } else {
+              route.resume();
+            }
+          });
+      screen.page.locator("nav a[href$='/nodes']").click();
+      awaitText(screen.page.locator("q-leader-zones"), "any zone", "z1", "n1, n4");
+      for (String zones : List.of("z2, z1", "")) {
+        screen.button("Set zones…").click();
+        screen.page.getByLabel("Zones, the best first").fill(zones);
+        screen.button("Set the leader zones").click();
+        screen.waitForText("Leader zones set");
+      }
+      assertThat(sent).containsExactly("{\"zones\":[\"z2\",\"z1\"]}", "{\"zones\":[]}");
+      assertThat(screen.shoot("leader-zones").axe()).isEmpty();
+    }
   }
 
   @Test

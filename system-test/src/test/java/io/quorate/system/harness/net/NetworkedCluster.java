@@ -41,7 +41,8 @@ public final class NetworkedCluster implements AutoCloseable {
   /**
    * How a cluster is made.
    *
-   * @param nodeEnvironment on top of the plain one: settings, JVM flags
+   * @param nodeEnvironment on top of the plain one: settings, JVM flags; <code>{id}</code> in a
+   *     value stands for the node's id
    * @param smallDisk the node whose data lie on a file system of their own that can be filled, or
    *     none when it is empty
    * @param build whose launcher and jars the processes run
@@ -207,7 +208,7 @@ public final class NetworkedCluster implements AutoCloseable {
       // No crash may damage a log or a snapshot, and a repair would hide one that does.
       environment.put("QUORATE_REPAIR_MAX_PER_DAY", "0");
     }
-    environment.putAll(extra);
+    extra.forEach((name, value) -> environment.put(name, value.replace("{id}", id)));
     Path home = data.resolve(id);
     Files.createDirectories(home.resolve("log"));
     Clock clock = Clock.of(data.resolve("clock.so"), home);
