@@ -51,8 +51,13 @@ public final class ProcessUsage {
     return ("- - -" + stat.substring(stat.lastIndexOf(')') + 1)).split(" ", -1);
   }
 
-  public static long residentBytes(long pid) throws IOException {
+  static long residentBytes(long pid) throws IOException {
     return field(pid, "status", "VmRSS:") * 1024;
+  }
+
+  /** The resident bytes without mapped files, whose pages the kernel can reclaim. */
+  public static long anonymousBytes(long pid) throws IOException {
+    return field(pid, "status", "RssAnon:") * 1024;
   }
 
   /** The bytes that a process has written to files so far. */

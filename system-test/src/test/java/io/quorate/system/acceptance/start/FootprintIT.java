@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The resident memory of servers, as the kernel reports it. */
+/** The resident memory of servers, without the mapped files that a snapshot reads at any time. */
 @EnabledOnOs(OS.LINUX)
 @SlowTest
 @Tag(Suite.START)
@@ -87,7 +87,7 @@ final class FootprintIT {
   }
 
   private static long residentMib(ServerProcess server) throws IOException {
-    long mib = ProcessUsage.residentBytes(server.pid()) >> 20;
+    long mib = ProcessUsage.anonymousBytes(server.pid()) >> 20;
     System.out.println(server.id() + " holds " + mib + " MiB");
     return mib;
   }
