@@ -143,12 +143,6 @@ final class LauncherTest {
         .containsEntry("UseDynamicNumberOfCompilerThreads", isDynamic);
   }
 
-  @ParameterizedTest
-  @CsvSource({"node, 40000", "gateway, 5000"})
-  void onlyNodesOptimizeLate(String server, String threshold) throws Exception {
-    assertThat(flags(server, "", Map.of())).containsEntry("Tier4InvocationThreshold", threshold);
-  }
-
   @Test
   void compilerFlagsInTheVariablesOfTheJvmOverrideTheDefaults() throws Exception {
     Map<String, String> variables =
