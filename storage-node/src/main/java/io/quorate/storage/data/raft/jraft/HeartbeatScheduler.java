@@ -92,18 +92,22 @@ final class HeartbeatScheduler implements Scheduler {
     ReplicatorOptions own = optionsOf(id);
     long nowMs = Utils.monotonicMs();
     int rank = 0;
+    int followers = 0;
     for (ThreadId otherId : all) {
       ReplicatorOptions other = optionsOf(otherId);
       if (nowMs - Replicator.getLastRpcSendTimestamp(otherId) > 3 * intervalMs) {
         return false; // A follower that is cut off would join either half.
       }
-      if (other.getReplicatorType().isFollower()
-          && PeerIds.nodeId(other.getPeerId()).compareTo(PeerIds.nodeId(own.getPeerId())) < 0) {
-        rank++;
+      if (other.getReplicatorType().isFollower()) {
+        followers++;
+        if (PeerIds.nodeId(other.getPeerId()).compareTo(PeerIds.nodeId(own.getPeerId())) < 0) {
+          rank++;
+        }
       }
     }
     return idle.skips(
         rank,
+        followers,
         Replicator.getLastRpcSendTimestamp(id),
         own.getBallotBox().getLastCommittedIndex(),
         nowMs);

@@ -224,7 +224,11 @@ final class ReplicaNode extends NodeImpl {
 
   @Override
   public Message handlePreVoteRequest(RequestVoteRequest request) {
-    return judge(request, super::handlePreVoteRequest);
+    Message reply = judge(request, super::handlePreVoteRequest);
+    // JRaft's leader judges by its most silent follower, as of up to half a timeout ago.
+    return reply instanceof RequestVoteResponse vote && replicators().hasRecentQuorum()
+        ? vote.toBuilder().setGranted(false).build()
+        : reply;
   }
 
   private Message judge(RequestVoteRequest request, Function<RequestVoteRequest, Message> jraft) {

@@ -1,12 +1,14 @@
 package io.quorate.storage.data.raft.jraft;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.core.ReplicatorType;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.ThreadId;
+import com.alipay.sofa.jraft.util.Utils;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
@@ -29,6 +31,33 @@ record Replicators(NodeImpl node, Lock readLock, Lock writeLock) {
     } finally {
       readLock.unlock();
     }
+  }
+
+  /** Whether this replica leads, and has reached a quorum within the last election timeout. */
+  boolean hasRecentQuorum() {
+    readLock.lock();
+    try {
+      if (!node.isLeader(false)) {
+        return false;
+      }
+      ConfigurationEntry members = PrivateField.CONFIGURATION.of(node);
+      return hasRecentMajority(members.getConf())
+          && (members.isStable() || hasRecentMajority(members.getOldConf()));
+    } finally {
+      readLock.unlock();
+    }
+  }
+
+  private boolean hasRecentMajority(Configuration voters) {
+    ReplicatorGroup replicators = PrivateField.REPLICATORS.of(node);
+    PeerId self = node.getNodeId().getPeerId();
+    long sinceMs = Utils.monotonicMs() - node.getOptions().getElectionTimeoutMs();
+    long reached =
+        voters.listPeers().stream()
+            .filter(
+                peer -> peer.equals(self) || replicators.getLastRpcSendTimestamp(peer) > sinceMs)
+            .count();
+    return 2 * reached > voters.size();
   }
 
   /** Whether a node has a replicator. One that is about to become a voter is not a member yet. */
