@@ -13,9 +13,11 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.control.autopilot.NodeReports;
 import io.quorate.storage.control.autopilot.ObservationHistory;
+import io.quorate.storage.data.raft.RaftReplica.Member;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +32,9 @@ public final class ClusterObserver {
   private static final long INTERVAL_MS = 2_000;
   private static final long QUIET_INTERVAL_MS = 4_000;
   private static final long TIMEOUT_MS = 2_000;
-  private static final long MAX_AGE_MS = 6_000;
+
+  /** An observation must last until the next round has waited for a silent node. */
+  private static final long MAX_AGE_MS = QUIET_INTERVAL_MS + TIMEOUT_MS + 1_000;
 
   private final StatusPoll poll;
   private final ClusterClock clock;
@@ -63,6 +67,14 @@ public final class ClusterObserver {
     return latest
         .filter(timed -> MonotonicClock.nowMs() - timed.sentAtMs() < MAX_AGE_MS)
         .map(Timed::cluster);
+  }
+
+  /**
+   * Whether all nodes reply to the heartbeats of {@code meta}. Only then can a round be left out
+   * without noticing a dead node later.
+   */
+  static boolean heartbeatsReach(List<String> nodeIds, List<Member> ofMeta) {
+    return ofMeta.stream().filter(Member::alive).map(Member::nodeId).toList().containsAll(nodeIds);
   }
 
   /** Whether a round waits for the tick that completes it. */

@@ -170,7 +170,7 @@ public final class MetaLeader {
   private boolean observe(CatalogView view, RaftReplica.Status meta) {
     boolean isQuiet =
         view.getJobsCount() == 0
-            && meta.members().stream().allMatch(RaftReplica.Member::alive)
+            && ClusterObserver.heartbeatsReach(Memberships.nodeIds(view), meta.members())
             && states.isQuiet(Memberships.nodeIds(view), MonotonicClock.nowMs());
     return observer.tick(view, meta.term(), isQuiet);
   }
