@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the wall clocks of the voters of {@code meta} for this server's cluster clock. While that
- * clock is steady, a long poll at each voter replaces the rounds, and its end starts the next one.
+ * clock is steady, a long poll at each voter replaces most rounds, and its end starts the next one.
  * For one thread, which it does not block.
  */
 public final class ClockPoll {
@@ -30,6 +30,12 @@ public final class ClockPoll {
   private static final StatusRequest REQUEST = StatusRequest.newBuilder().setTimeOnly(true).build();
   private static final long TIMEOUT_MS = 1_000;
   private static final long LONG_POLL_TIMEOUT_MS = 150_000;
+
+  /**
+   * Slewing also moves the monotonic clock, so it ends no long poll. At chrony's limit of a
+   * twelfth, it stays below {@link ClusterClock#STEP_MS} for this long.
+   */
+  private static final long STEADY_INTERVAL_MS = 20_000;
 
   /** A wall clock that has moved by more than this against its monotonic clock is read again. */
   private static final long MOVED_MS = 20;
@@ -106,7 +112,9 @@ public final class ClockPoll {
    */
   private boolean isWatching(List<String> all) {
     List<VoterReading> readings = round.join();
-    if (!clock.isSteady(MOVED_MS) || readings.size() != all.size()) {
+    if (clock.monotonicMs() - startedMs >= STEADY_INTERVAL_MS
+        || !clock.isSteady(MOVED_MS)
+        || readings.size() != all.size()) {
       return false;
     }
     for (VoterReading reading : readings) {

@@ -63,7 +63,7 @@ final class ClockPollTest {
 
   @Test
   void aStepOfTheVoterIsNoticedAtOnceAndFollowedAfterAMinute() {
-    pass(20_000);
+    pass(10_000);
     voterStepMs = 3_600_000;
     longPolls.get(0).complete(NodeStatus.getDefaultInstance());
 
@@ -75,7 +75,7 @@ final class ClockPollTest {
 
   @Test
   void aStepOfTheOwnClockIsNoticedAtOnce() {
-    pass(20_000);
+    pass(10_000);
     ownStepMs = 5_000;
     pass(ClockPoll.TICK_MS);
     assertThat(clock.skewMs()).isEqualTo(5_000);
@@ -83,10 +83,18 @@ final class ClockPollTest {
 
   @Test
   void aNewVoterIsReadAtOnce() {
-    pass(20_000);
+    pass(10_000);
     view.setRevision(1).getGroupsBuilder(0).setReplicas(0, "n2");
     pass(ClockPoll.TICK_MS);
     assertThat(readings).isEqualTo(2);
+  }
+
+  @Test
+  void slewingIsNoticedAlthoughItEndsNoLongPoll() {
+    pass(10_000);
+    voterStepMs = 800;
+    pass(12_000);
+    assertThat(clock.skewMs()).isBetween(-802L, -798L);
   }
 
   @Test
