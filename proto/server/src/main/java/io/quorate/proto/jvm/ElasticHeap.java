@@ -38,8 +38,8 @@ public final class ElasticHeap {
       while (true) {
         TimeUnit.SECONDS.sleep(HeapPolicy.CHECK_SECONDS);
         switch (policy.next(heap.takeAllocatedBytes(), heap.survivedBytes(), heap.isShrunk())) {
-          case SHRINK -> resize("idle", heap::shrink);
-          case GROW -> resize("load", heap::grow);
+          case SHRINK -> policy.paused(resize("idle", heap::shrink));
+          case GROW -> policy.paused(resize("load", heap::grow));
           case KEEP -> {}
         }
       }
@@ -48,13 +48,16 @@ public final class ElasticHeap {
     }
   }
 
-  private static void resize(String reason, Runnable change) {
+  /** Returns the pause in milliseconds. */
+  private static long resize(String reason, Runnable change) {
     long startNanos = System.nanoTime();
     change.run();
+    long pauseMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     LOG.info(
         "heap resized reason={} size_mib={} pause_ms={}",
         reason,
         Runtime.getRuntime().totalMemory() >> 20,
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        pauseMs);
+    return pauseMs;
   }
 }

@@ -21,6 +21,11 @@ final class HeapPolicy {
   /** A full collection's pause grows with the live objects. */
   private static final long MAX_LIVE_BYTES = 64 << 20;
 
+  /** A leader that pauses for longer can lose its office at the default election timeout. */
+  private static final long MAX_PAUSE_MS = 500;
+
+  private static final int LONG_PAUSE_BACKOFF_SECONDS = 86_400;
+
   private long idleSeconds;
   private long idleBytes;
   private long secondsSinceShrink;
@@ -59,6 +64,14 @@ final class HeapPolicy {
     backoffSeconds = Math.min(2 * backoffSeconds, MAX_BACKOFF_SECONDS);
     liveBytes = Long.MAX_VALUE;
     return Step.SHRINK;
+  }
+
+  /** Records how long a step took. A process with little CPU time must not repeat it often. */
+  void paused(long pauseMs) {
+    if (pauseMs > MAX_PAUSE_MS) {
+      secondsSinceShrink = 0;
+      backoffSeconds = LONG_PAUSE_BACKOFF_SECONDS;
+    }
   }
 
   private void restartIdleTime() {

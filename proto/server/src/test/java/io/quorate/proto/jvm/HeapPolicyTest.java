@@ -52,6 +52,15 @@ final class HeapPolicyTest {
   }
 
   @Test
+  void aLongPauseStopsShrinkingForADay() {
+    run(60, IDLE);
+    policy.paused(800);
+    assertThat(run(2, BUSY)).containsExactly(Step.GROW);
+    assertThat(run(86_000, IDLE)).isEmpty();
+    assertThat(run(600, IDLE)).containsExactly(Step.SHRINK);
+  }
+
+  @Test
   void objectsThatSurvivedDuringABurstDoNotPreventShrinking() {
     run(600, IDLE);
     survivedBytes = 250 << 20;
