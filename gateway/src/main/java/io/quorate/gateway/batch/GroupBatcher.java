@@ -548,7 +548,8 @@ final class GroupBatcher<O, R> {
     recordTimes(frame, code, null);
     lastFailure = code.error(detail);
     isLeaderless = code == ErrorCode.NOT_LEADER || (isLeaderless && code == ErrorCode.UNAVAILABLE);
-    if (traits.anyReplica()) {
+    // A tenant above its share must not send the reads of the others to a distant replica.
+    if (traits.anyReplica() && !(isOfOneTenant && code == ErrorCode.OVERLOADED)) {
       nearest.failed(frame.nodeId(), now);
     }
     switch (code) {

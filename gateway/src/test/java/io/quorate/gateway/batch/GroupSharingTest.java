@@ -2,10 +2,12 @@ package io.quorate.gateway.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Int32Value;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
+import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -15,6 +17,8 @@ import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
 import java.util.Arrays;
 import java.util.Collections;
@@ -140,6 +144,34 @@ final class GroupSharingTest {
     nodes.last().written();
     assertThat(urgent.failed()).isTrue();
     assertThat(patient.succeeded()).isTrue();
+  }
+
+  @Test
+  void aTenantAboveItsShareSendsNoNeighbourToADistantReplica() {
+    backlog(FormatLevel.LONG_RUNNING, true, Work.OPERATION, 0);
+    assertThat(scanStale(BUSY).patienceMs()).isZero();
+    for (String nodeId : List.of("n1", "n2", "n3")) {
+      nodes.probes.get(nodeId).complete(Int32Value.of(ServingStatus.SERVING_VALUE));
+      loop.advance(40);
+    }
+    FakeNodes.Call own = scanStale(BUSY);
+    assertThat(own.patienceMs()).isPositive();
+    own.lost(ErrorCode.OVERLOADED);
+
+    FakeNodes.Call common = scanStale(QUIET);
+    assertThat(common.nodeId()).isEqualTo("n1");
+    common.lost(ErrorCode.OVERLOADED);
+    assertThat(scanStale(QUIET).nodeId()).isEqualTo("n2");
+  }
+
+  private FakeNodes.Call scanStale(int tenantId) {
+    GroupRoute group = routing.table.tenant(tenantId).groups().get(0).group();
+    ReadOperation scan =
+        new ReadOperation.Scan(
+            tenantId, new int[1], 1, 0, new byte[0], new byte[0], 10, 1_000, false, false);
+    dispatcher.scan(group, scan, true, loop.nanoTime() + 1_000_000_000);
+    loop.run();
+    return nodes.last();
   }
 
   @Test
