@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A task of more than one turn keeps its place in the window for a {@linkplain
  *       Work#pauseNanos pause} after it ends, if another tenant is sending light requests.
  *   <li>A task that waits for the network does not use the resource. So the window grows with the
- *       {@link Pipeline}, and the round trip does not count for the pause.
+ *       {@link Pipeline}, and the round trip does not count for the pause. Neither applies to a
+ *       {@linkplain #submitLocal local} task.
  * </ul>
  *
  * <p>Thread-safe. Tasks start outside the lock: on the submitting thread, on one that ends another
@@ -53,6 +54,12 @@ public final class WorkGate {
     void release(long work);
   }
 
+  private enum Kind {
+    NORMAL,
+    URGENT,
+    LOCAL
+  }
+
   private final int windowTurns;
   private final LongSupplier tripNanos;
   private final long capacity;
@@ -72,7 +79,7 @@ public final class WorkGate {
    * @param windowTurns how many costly tasks may run at once
    * @param queuedTurns the capacity of the queue
    * @param contention the caller records all requests in it, including those that skip the gate
-   * @param tripNanos how long each task waits for the network; must not block
+   * @param tripNanos how long a task waits for the network, unless it is local; must not block
    */
   public WorkGate(
       int windowTurns,
@@ -98,7 +105,13 @@ public final class WorkGate {
    */
   public void submit(
       int tenantId, long estimate, long patienceMs, Consumer<Permit> start, Runnable reject) {
-    submit(tenantId, estimate, patienceMs, false, start, reject);
+    submit(tenantId, estimate, patienceMs, Kind.NORMAL, start, reject);
+  }
+
+  /** Submits a task that does not wait for the network, and so uses the resource all its time. */
+  public void submitLocal(
+      int tenantId, long estimate, long patienceMs, Consumer<Permit> start, Runnable reject) {
+    submit(tenantId, estimate, patienceMs, Kind.LOCAL, start, reject);
   }
 
   /**
@@ -106,14 +119,14 @@ public final class WorkGate {
    * other tasks, and starts without a turn instead of being rejected.
    */
   public void submitUrgent(int tenantId, long estimate, long patienceMs, Consumer<Permit> start) {
-    submit(tenantId, estimate, patienceMs, true, start, () -> start.accept(Permit.FREE));
+    submit(tenantId, estimate, patienceMs, Kind.URGENT, start, () -> start.accept(Permit.FREE));
   }
 
   private void submit(
       int tenantId,
       long estimate,
       long patienceMs,
-      boolean isUrgent,
+      Kind kind,
       Consumer<Permit> start,
       Runnable reject) {
     long nowNanos = nanoTime.getAsLong();
@@ -123,11 +136,11 @@ public final class WorkGate {
     }
     long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     Task task =
-        new Task(tenantId, Math.max(Work.OPERATION, estimate), deadlineNanos, start, reject);
+        new Task(tenantId, Math.max(Work.OPERATION, estimate), deadlineNanos, kind, start, reject);
     if (skipsQueue(task)) {
       task.start();
     } else {
-      List<Task> shed = enqueue(task, isUrgent);
+      List<Task> shed = enqueue(task);
       drain();
       shed.forEach(each -> each.reject.run());
     }
@@ -143,7 +156,7 @@ public final class WorkGate {
   }
 
   /** Returns the tasks that are shed, which may include this one. */
-  private synchronized List<Task> enqueue(Task task, boolean isUrgent) {
+  private synchronized List<Task> enqueue(Task task) {
     List<Task> shed = new ArrayList<>(0);
     while (!queue.isEmpty() && queuedWork + task.countedWork() > capacity) {
       Task displaced = queue.displace(task.tenantId, task.estimate);
@@ -154,7 +167,7 @@ public final class WorkGate {
       queuedWork -= displaced.countedWork();
       shed.add(displaced);
     }
-    if (isUrgent) {
+    if (task.kind == Kind.URGENT) {
       queue.putBack(task.tenantId, task);
     } else {
       queue.add(task.tenantId, task);
@@ -178,13 +191,14 @@ public final class WorkGate {
   }
 
   private synchronized @Nullable Task nextOrStop() {
-    long slotWork = (long) Work.TURN * Pipeline.depth(tripNanos.getAsLong());
+    int depth = Pipeline.depth(tripNanos.getAsLong());
+    long slotWork = (long) Work.TURN * depth;
     Task next = windowWork < windowTurns * slotWork ? queue.poll() : null;
     if (next == null) {
       isDraining = false;
     } else {
       queuedWork -= next.countedWork();
-      next.heldWork = Math.min(next.estimate, slotWork);
+      next.heldWork = Math.min(next.estimate * (next.kind == Kind.LOCAL ? depth : 1), slotWork);
       windowWork += next.heldWork;
     }
     return next;
@@ -224,6 +238,7 @@ public final class WorkGate {
     final int tenantId;
     final long estimate;
     final long deadlineNanos;
+    final Kind kind;
     final Consumer<Permit> start;
     final Runnable reject;
     final AtomicBoolean isReleased = new AtomicBoolean();
@@ -231,10 +246,17 @@ public final class WorkGate {
     long startedNanos;
     long heldWork;
 
-    Task(int tenantId, long estimate, long deadlineNanos, Consumer<Permit> start, Runnable reject) {
+    Task(
+        int tenantId,
+        long estimate,
+        long deadlineNanos,
+        Kind kind,
+        Consumer<Permit> start,
+        Runnable reject) {
       this.tenantId = tenantId;
       this.estimate = estimate;
       this.deadlineNanos = deadlineNanos;
+      this.kind = kind;
       this.start = start;
       this.reject = reject;
     }
@@ -266,7 +288,8 @@ public final class WorkGate {
     }
 
     private long pauseMs(long work) {
-      long usedNanos = Math.max(0, nanoTime.getAsLong() - startedNanos - tripNanos.getAsLong());
+      long waitedNanos = kind == Kind.LOCAL ? 0 : tripNanos.getAsLong();
+      long usedNanos = Math.max(0, nanoTime.getAsLong() - startedNanos - waitedNanos);
       // A neighbour that waits for this task sends nothing more, so the task's start counts.
       return contention.hasLightNeighbour(tenantId, startedNanos)
           ? TimeUnit.NANOSECONDS.toMillis(Work.pauseNanos(work, usedNanos))

@@ -107,6 +107,23 @@ final class WorkGateTest {
   }
 
   @Test
+  void thePauseOfALocalTaskCountsAllItsTime() {
+    tripMs = 80;
+    contention.saw(QUIET, Work.OPERATION, 0);
+    contention.saw(BUSY, 9L * Work.TURN, 0);
+    gate.submitLocal(BUSY, 9L * Work.TURN, 1_000, running::add, () -> rejected.add(BUSY));
+    submit(BUSY, 9L * Work.TURN, 1);
+
+    advance(10);
+    running.remove().release(9L * Work.TURN);
+
+    advance(19);
+    assertThat(started).isEmpty();
+    advance(1);
+    assertThat(started).hasSize(1);
+  }
+
+  @Test
   void aCostlyTaskIsFollowedByAPause() {
     contention.saw(QUIET, Work.OPERATION, 0);
     submit(BUSY, COSTLY, 2);

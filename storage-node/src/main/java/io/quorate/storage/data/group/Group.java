@@ -239,6 +239,7 @@ public final class Group implements AutoCloseable {
         work.admit(
             request.operations(),
             patienceMs,
+            asked.fromNow(),
             (estimate, read) -> changeReads.ask(asked, read),
             done);
       }
@@ -252,6 +253,7 @@ public final class Group implements AutoCloseable {
       work.admit(
           request.operations(),
           patienceMs,
+          reads.needsRound(request),
           (estimate, read) -> reads.read(request, estimate, read),
           done);
     }

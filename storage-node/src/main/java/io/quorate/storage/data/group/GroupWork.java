@@ -117,9 +117,17 @@ public final class GroupWork implements AutoCloseable {
     void read(long estimate, Consumer<Reply<ReadResult>> done);
   }
 
-  /** As for writes, and adds the frame's work to its reply. */
+  /**
+   * As for writes, and adds the frame's work to its reply.
+   *
+   * @param needsRound whether the reads will wait for the quorum
+   */
   void admit(
-      List<ReadOperation> reads, int patienceMs, Reader reader, Consumer<Reply<ReadResult>> done) {
+      List<ReadOperation> reads,
+      int patienceMs,
+      boolean needsRound,
+      Reader reader,
+      Consumer<Reply<ReadResult>> done) {
     long arrivedNanos = clock.nanoTime();
     long estimate = estimate(reads, arrivedNanos);
     if (patienceMs == 0 || reads.isEmpty()) {
@@ -127,15 +135,17 @@ public final class GroupWork implements AutoCloseable {
       return;
     }
     int tenantId = reads.get(0).tenantId();
-    readThreads.submit(
-        tenantId,
-        estimate,
-        patienceMs,
+    Consumer<WorkGate.Permit> start =
         permit -> {
           load.countWait(tenantId, reads.size() * (clock.nanoTime() - arrivedNanos));
           reader.read(estimate, reply -> complete(reads, reply, permit, done));
-        },
-        () -> done.accept(new Reply.Failed<>(ErrorCode.OVERLOADED, OVERLOADED)));
+        };
+    Runnable reject = () -> done.accept(new Reply.Failed<>(ErrorCode.OVERLOADED, OVERLOADED));
+    if (needsRound) {
+      readThreads.submit(tenantId, estimate, patienceMs, start, reject);
+    } else {
+      readThreads.submitLocal(tenantId, estimate, patienceMs, start, reject);
+    }
   }
 
   private long estimate(List<ReadOperation> reads, long nowNanos) {

@@ -87,6 +87,10 @@ final class ReadService {
     }
   }
 
+  boolean needsRound(ReadFrames.Request request) {
+    return !request.stale() && !continuesAtAppliedRevision(request);
+  }
+
   /**
    * A continued read needs no round: a quorum has confirmed its revision during the same request,
    * and that revision has the same rows at every replica that has applied it.

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.fair.Work;
 import io.quorate.proto.fair.WorkEstimates;
+import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.Compare;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GroupWorkTest {
   private static final int LARGE = 500_000;
@@ -107,6 +110,7 @@ final class GroupWorkTest {
       work.admit(
           large,
           1_000,
+          true,
           (estimate, done) -> started.add(done),
           reply -> {
             throw new OutOfMemoryError("direct buffer");
@@ -114,6 +118,26 @@ final class GroupWorkTest {
       assertThat(started).as("read %s has started", i).hasSize(1);
       assertThatThrownBy(() -> started.get(0).accept(absent)).isInstanceOf(OutOfMemoryError.class);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDistantQuorumAdmitsNoMoreStaleOrContinuedReads(boolean isStale) {
+    ReadOperation get = GroupFixture.get(0, "large", fixture.machine.position().revision());
+    ReadOperation read = isStale ? get : new ReadOperation.WithRevision(get, true);
+    fixture.read(isStale, read).results();
+    fixture.write(append(QUIET));
+    fixture.replica.quorumTripNanos = 80_000_000;
+    List<Runnable> started = new ArrayList<>();
+    fixture.readExecutor = started::add;
+    int window = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+    for (int i = 0; i < 4 * window; i++) {
+      fixture.group.read(new ReadFrames.Request("g1", isStale, List.of(read)), 1_000, reply -> {});
+    }
+
+    assertThat(started).hasSize(window);
+    fixture.monotonicMs.addAndGet(1_000); // Ends the sweeps of the queued reads.
   }
 
   @Test
