@@ -18,6 +18,13 @@ final class HeapPolicy {
   private static final int IDLE_SECONDS = 60;
   private static final int MAX_BACKOFF_SECONDS = 600;
 
+  /**
+   * After this much load, a lull is likely to end, and two resizings would slow the next requests.
+   */
+  private static final int WARM_SECONDS = 30;
+
+  private static final int IDLE_SECONDS_WHEN_WARM = 900;
+
   /** A full collection's pause grows with the live objects. */
   private static final long MAX_LIVE_BYTES = 64 << 20;
 
@@ -26,6 +33,7 @@ final class HeapPolicy {
 
   private static final int LONG_PAUSE_BACKOFF_SECONDS = 86_400;
 
+  private long busySeconds;
   private long idleSeconds;
   private long idleBytes;
   private long secondsSinceShrink;
@@ -48,10 +56,11 @@ final class HeapPolicy {
     idleSeconds += CHECK_SECONDS;
     idleBytes += allocatedBytes;
     if (allocatedBytes > BUSY_BYTES_PER_SECOND * CHECK_SECONDS) {
+      busySeconds += CHECK_SECONDS;
       restartIdleTime();
       return isShrunk ? Step.GROW : Step.KEEP;
     }
-    if (idleSeconds < IDLE_SECONDS) {
+    if (idleSeconds < (busySeconds < WARM_SECONDS ? IDLE_SECONDS : IDLE_SECONDS_WHEN_WARM)) {
       return Step.KEEP;
     }
     boolean isIdle = idleBytes <= IDLE_BYTES_PER_SECOND * idleSeconds;

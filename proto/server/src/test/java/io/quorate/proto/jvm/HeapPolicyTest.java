@@ -18,7 +18,7 @@ final class HeapPolicyTest {
 
   @Test
   void theHeapShrinksOnceAfterAnIdleMinute() {
-    assertThat(run(30, BUSY)).isEmpty();
+    assertThat(run(20, BUSY)).isEmpty();
     assertThat(run(58, IDLE)).isEmpty();
     assertThat(run(2, IDLE)).containsExactly(Step.SHRINK);
     assertThat(run(3_600, IDLE)).isEmpty();
@@ -32,6 +32,13 @@ final class HeapPolicyTest {
       assertThat(run(seconds - 2, IDLE)).isEmpty();
       assertThat(run(2, IDLE)).containsExactly(Step.SHRINK);
     }
+  }
+
+  @Test
+  void aWarmServerKeepsItsHeapThroughALull() {
+    run(30, BUSY);
+    assertThat(run(898, IDLE)).isEmpty();
+    assertThat(run(2, IDLE)).containsExactly(Step.SHRINK);
   }
 
   @Test
@@ -64,7 +71,7 @@ final class HeapPolicyTest {
   void objectsThatSurvivedDuringABurstDoNotPreventShrinking() {
     run(600, IDLE);
     survivedBytes = 250 << 20;
-    run(60, BUSY);
+    run(20, BUSY);
     assertThat(run(60, IDLE)).containsExactly(Step.SHRINK);
   }
 
