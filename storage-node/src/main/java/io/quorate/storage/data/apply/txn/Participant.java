@@ -151,7 +151,9 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
     RequestId ofResults =
         new RequestId(commit.getId(), commit.getIntentRevision()).derived(commit.getNumber());
     Intent intent = applier.open().intent(tenantId, commit.getId());
-    if (intent == null || intent.revision() != commit.getIntentRevision()) {
+    if (intent == null
+        || intent.revision() != commit.getIntentRevision()
+        || applier.table().isReceipt(tenantId, intent)) {
       return Objects.requireNonNullElse(
           applier.requests().outcomeOf(tenantId, ofResults, 0),
           new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN));

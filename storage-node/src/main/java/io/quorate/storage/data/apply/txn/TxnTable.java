@@ -142,12 +142,14 @@ final class TxnTable {
     indexReceipt(tenantId, receipt, revision);
   }
 
+  boolean isReceipt(int tenantId, Intent intent) {
+    return !intent.hasLocks() && stored(tenantId, intent).hasReceipt();
+  }
+
   List<TxnRecord> receiptsOf(int tenantId) {
     return open.intentsOf(tenantId).stream()
-        .filter(intent -> !intent.hasLocks())
-        .map(intent -> stored(tenantId, intent))
-        .filter(TxnIntent::hasReceipt)
-        .map(TxnIntent::getReceipt)
+        .filter(intent -> isReceipt(tenantId, intent))
+        .map(intent -> stored(tenantId, intent).getReceipt())
         .toList();
   }
 
