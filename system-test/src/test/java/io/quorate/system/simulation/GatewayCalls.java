@@ -11,6 +11,7 @@ import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.ReplicaProbe;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.Methods;
@@ -48,6 +49,10 @@ final class GatewayCalls implements NodeClient {
   @Override
   @SuppressWarnings("unchecked") // Both methods that gateways' lanes call are of bytes.
   public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
+    if (method.equals(ReplicaProbe.METHOD)) {
+      // As from a node of 0.6.0, so that stale reads also reach the replicas that lag.
+      return Future.failedFuture(ErrorCode.NOT_FOUND.error("unknown service"));
+    }
     return (Future<R>) send(nodeId, method.fullName(), (Buffer) request, timeoutMs);
   }
 
