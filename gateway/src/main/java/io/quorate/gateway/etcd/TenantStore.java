@@ -172,7 +172,7 @@ final class TenantStore {
                     read.apply(epoch), isContinued && hasContinuedReads()))
         .map(
             result -> {
-              if (!isContinued && requested > result.tenantRevision()) {
+              if (requested > result.tenantRevision()) {
                 throw ErrorCode.REVISION_IN_FUTURE.error(
                     "the tenant has not reached revision " + requested);
               }

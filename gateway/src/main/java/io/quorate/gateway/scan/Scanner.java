@@ -248,7 +248,7 @@ public final class Scanner {
 
   public Future<Chunk> next(Budget budget) {
     if (hasBegun) {
-      return fetchChunk(budget, false);
+      return fetchChunk(budget);
     }
     return firstChunk(budget, dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos(), 1);
   }
@@ -284,13 +284,12 @@ public final class Scanner {
             route();
           }
           hasBegun = true;
-          return pin(deadlineNanos)
-              .compose(pinned -> fetchChunk(budget, point instanceof ReadPoint.Snapshot));
+          return pin(deadlineNanos).compose(pinned -> fetchChunk(budget));
         });
   }
 
-  private Future<Chunk> fetchChunk(Budget budget, boolean isConfirmed) {
-    Run run = new Run(budget, isConfirmed);
+  private Future<Chunk> fetchChunk(Budget budget) {
+    Run run = new Run(budget);
     run.step();
     return run.promise.future();
   }
@@ -350,11 +349,7 @@ public final class Scanner {
     private long bytes;
     private int inFlight;
 
-    /** Whether a quorum has just confirmed the pinned revisions, so that reads need no other. */
-    private final boolean isConfirmed;
-
-    Run(Budget budget, boolean isConfirmed) {
-      this.isConfirmed = isConfirmed;
+    Run(Budget budget) {
       this.budget = budget;
     }
 
@@ -390,24 +385,9 @@ public final class Scanner {
       for (GroupCursor cursor : drained) {
         ReadOperation scan = cursor.fetch(Math.min(share, Limits.MAX_SCAN_ROWS), fetchBytes);
         dispatcher
-            .scan(cursor.group(), continued(scan), stale, deadline)
-            .onComplete(result -> fetched(cursor, unwrapped(scan, result)), promise::tryFail);
+            .scan(cursor.group(), scan, stale, deadline)
+            .onComplete(result -> fetched(cursor, result), promise::tryFail);
       }
-    }
-
-    private ReadOperation continued(ReadOperation read) {
-      boolean isPinned = read instanceof ReadOperation.Scan && read.revision() > 0;
-      return isConfirmed && isPinned && dispatcher.routing().table().hasContinuedReads()
-          ? new ReadOperation.WithRevision(read, true)
-          : read;
-    }
-
-    /** A continued read may report a later revision, at which the tenant had the same keys. */
-    private static ReadResult unwrapped(ReadOperation read, ReadResult result) {
-      return result instanceof ReadResult.AtRevision
-              && result.plain() instanceof ReadResult.Page page
-          ? new ReadResult.Page(read.revision(), page.more(), page.entries())
-          : result.plain();
     }
 
     private void fetched(GroupCursor cursor, ReadResult result) {

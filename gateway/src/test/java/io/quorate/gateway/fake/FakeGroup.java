@@ -350,12 +350,6 @@ public final class FakeGroup {
   }
 
   public synchronized ReadResult read(ReadOperation operation) {
-    if (operation instanceof ReadOperation.WithRevision wrapped) {
-      ReadResult result = read(wrapped.read());
-      return result instanceof ReadResult.Refused
-          ? result
-          : new ReadResult.AtRevision(revision, result);
-    }
     if (operation instanceof ReadOperation.Changes changes) {
       return changes(changes);
     }

@@ -72,26 +72,6 @@ final class ScannerTest {
   }
 
   @Test
-  void onlyTheChunkAfterACutIsReadWithoutAQuorum() {
-    World world =
-        new World(3, new SplittableRandom(1), FormatLevel.ETCD_ACCESS.number()).withHistory();
-    world.groups.forEach(group -> group.scanRows = 2);
-    world.reads.clear();
-    Scanner scanner = world.scanner(new ReadPoint.Snapshot());
-
-    Future<Scanner.Chunk> first = scanner.next(world.budget(5, 1 << 20));
-    world.run();
-    assertThat(first.result().rows()).hasSize(5);
-    assertThat(world.reads)
-        .isNotEmpty()
-        .allMatch(read -> read instanceof ReadOperation.WithRevision at && at.isContinued());
-
-    world.reads.clear();
-    assertThat(world.read(scanner).result().rows()).hasSize(15);
-    assertThat(world.reads).isNotEmpty().hasOnlyElementsOfType(ReadOperation.Scan.class);
-  }
-
-  @Test
   void aScanOfThePastReadsAllGroupsAtTheEarliestTimeThatOneReached() {
     World world = new World(3, new SplittableRandom(1)).withHistory();
     Scanner scanner = world.scanner(PAST);
@@ -311,7 +291,6 @@ final class ScannerTest {
 
     private long leaderClockMs = NOW_MS;
     private int lostCuts;
-    final List<ReadOperation> reads = new ArrayList<>();
 
     /** How many of the next fetches at a given revision find it compacted. */
     private int compactions;
@@ -455,7 +434,6 @@ final class ScannerTest {
       }
       ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader((Buffer) request));
       FakeGroup group = groups.get(Integer.parseInt(frame.groupId().substring(1)));
-      reads.addAll(frame.operations());
       List<ReadResult> results =
           frame.operations().stream()
               .map(

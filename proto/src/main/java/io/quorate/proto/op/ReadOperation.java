@@ -204,9 +204,8 @@ public sealed interface ReadOperation {
    * Runs a {@link Get}, a {@link Scan} or a {@link Count}, and adds the tenant's revision.
    *
    * @param isContinued whether the read continues a request that has begun. It then sees revisions
-   *     that the tenant has compacted since, while the group keeps them, and needs no quorum at a
-   *     revision that the leader has applied. It may also be a {@link Lease}, which finds the lease
-   *     only while its keys are being deleted.
+   *     that the tenant has compacted since, while the group keeps them. It may also be a {@link
+   *     Lease}, which finds the lease only while its keys are being deleted.
    */
   record WithRevision(ReadOperation read, boolean isContinued) implements ReadOperation {
     public WithRevision(ReadOperation read) {

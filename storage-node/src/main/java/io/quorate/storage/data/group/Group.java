@@ -253,7 +253,7 @@ public final class Group implements AutoCloseable {
       work.admit(
           request.operations(),
           patienceMs,
-          reads.needsRound(request),
+          !request.stale(),
           (estimate, read) -> reads.read(request, estimate, read),
           done);
     }

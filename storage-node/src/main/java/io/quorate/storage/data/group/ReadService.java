@@ -74,9 +74,7 @@ final class ReadService {
 
   void read(ReadFrames.Request request, long estimate, Consumer<Reply<ReadResult>> done) {
     Frame frame = new Frame(request.operations(), request.stale(), estimate, done);
-    if (!request.stale() && continuesAtAppliedRevision(request) && refusal() == null) {
-      runAll(List.of(frame));
-    } else if (!request.stale()) {
+    if (!request.stale()) {
       submit(frame);
     } else if (hold.isActive() && replica.isLeader()) {
       frame.failed(ErrorCode.UNAVAILABLE, HELD);
@@ -85,22 +83,6 @@ final class ReadService {
     } else {
       frame.failed(ErrorCode.UNAVAILABLE, "this replica is catching up with its group; retry");
     }
-  }
-
-  boolean needsRound(ReadFrames.Request request) {
-    return !request.stale() && !continuesAtAppliedRevision(request);
-  }
-
-  /**
-   * A continued read needs no round: a quorum has confirmed its revision during the same request,
-   * and that revision has the same rows at every replica that has applied it.
-   */
-  private boolean continuesAtAppliedRevision(ReadFrames.Request request) {
-    return request.operations().size() == 1
-        && request.operations().get(0) instanceof ReadOperation.WithRevision read
-        && read.isContinued()
-        && read.revision() > 0
-        && read.revision() <= machine.position().revision();
   }
 
   <T> CompletionStage<T> linearizable(Function<StateView, T> read) {
