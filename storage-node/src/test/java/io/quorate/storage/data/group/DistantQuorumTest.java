@@ -4,7 +4,6 @@ import static io.quorate.storage.data.group.GroupFixture.get;
 import static io.quorate.storage.data.group.GroupFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.Await;
@@ -60,18 +59,15 @@ final class DistantQuorumTest {
     replies.forEach(Answers::results);
   }
 
-  private Answers<ReadResult> read(long revision, boolean isContinued) {
-    return fixture.read(false, new ReadOperation.WithRevision(get(0, "a", revision), isContinued));
-  }
-
+  /** A deposed leader could miss a purge of the values at that revision. */
   @Test
-  void onlyAContinuedReadAtAnAppliedRevisionNeedsNoQuorum() {
-    assertThat(read(2, true).results().get(0).plain()).isInstanceOf(ReadResult.Found.class);
+  void aContinuedReadAtAnAppliedRevisionWaitsForTheQuorum() {
+    Answers<ReadResult> reply =
+        fixture.read(false, new ReadOperation.WithRevision(get(0, "a", 2), true));
 
-    assertThat(read(2, false).count()).isZero();
-    assertThat(read(0, true).count()).isZero();
-    assertThat(read(3, true).count()).isZero();
-    fixture.replica.stepDown();
-    assertThat(read(2, true).failure().code()).isEqualTo(ErrorCode.NOT_LEADER);
+    assertThat(fixture.replica.readRounds()).isPositive();
+    assertThat(reply.count()).isZero();
+    fixture.replica.release();
+    assertThat(reply.results().get(0).plain()).isInstanceOf(ReadResult.Found.class);
   }
 }

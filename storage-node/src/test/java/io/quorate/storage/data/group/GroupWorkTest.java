@@ -34,8 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class GroupWorkTest {
   private static final int LARGE = 500_000;
@@ -120,12 +118,10 @@ final class GroupWorkTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aDistantQuorumAdmitsNoMoreStaleOrContinuedReads(boolean isStale) {
-    ReadOperation get = GroupFixture.get(0, "large", fixture.machine.position().revision());
-    ReadOperation read = isStale ? get : new ReadOperation.WithRevision(get, true);
-    fixture.read(isStale, read).results();
+  @Test
+  void aDistantQuorumAdmitsNoMoreStaleReads() {
+    ReadOperation read = GroupFixture.get(0, "large");
+    fixture.read(true, read).results();
     fixture.write(append(QUIET));
     fixture.replica.quorumTripNanos = 80_000_000;
     List<Runnable> started = new ArrayList<>();
@@ -133,7 +129,7 @@ final class GroupWorkTest {
     int window = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     for (int i = 0; i < 4 * window; i++) {
-      fixture.group.read(new ReadFrames.Request("g1", isStale, List.of(read)), 1_000, reply -> {});
+      fixture.group.read(new ReadFrames.Request("g1", true, List.of(read)), 1_000, reply -> {});
     }
 
     assertThat(started).hasSize(window);
