@@ -66,7 +66,8 @@ public record StatusService(
     if (request.getTimeOnly()) {
       return longPolls.clock(request, live.get().node().id());
     }
-    if (request.getDiskOnly()) {
+    // A poll of erasures sets both flags, so that older nodes send little.
+    if (request.getDiskOnly() && !request.getErasuresOnly()) {
       return longPolls.disk(request, this::disk);
     }
     return Vertx.currentContext().executeBlocking(() -> status(request), false).toCompletionStage();
