@@ -37,7 +37,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  *
  * <p>One client sends one request at a time, so nothing depends on batching. The servers run
  * without the optimizing compiler, whose escape analysis varies. Background work only adds to a
- * count, so the cheapest of several rounds counts, less what an idle server spends in that time.
+ * count, so the cheapest of several rounds counts, less what a nearly idle server spends in that
+ * time.
  */
 @SlowTest
 @Tag(Suite.BASE)
@@ -48,6 +49,7 @@ final class OperationCostIT {
       Distribution.find().root().resolve("system-test/src/test/resources/operation-costs.txt");
   private static final int ROUNDS = 5;
   private static final int IDLE_MS = 1_000;
+  private static final int WAKE_MS = 250;
 
   private enum Load {
     PUT_SMALL("PUT", 256, 400),
@@ -85,13 +87,23 @@ final class OperationCostIT {
     meters.put("gateway", new CostMeter(cluster.gateway().pid()));
     meters.put("leader", new CostMeter(cluster.node("n1").pid()));
     meters.put("follower", new CostMeter(cluster.node("n2").pid()));
-    for (int round = 0; round < 3; round++) {
-      Map<String, Cost> before = read();
-      long start = System.nanoTime();
-      Thread.sleep(IDLE_MS);
-      double nanos = (double) (System.nanoTime() - start);
-      since(before)
-          .forEach((server, cost) -> idlePerNano.merge(server, cost.times(1 / nanos), Cost::min));
+    try (KvApi kv = new KvApi(cluster)) {
+      for (int round = 0; round < 3; round++) {
+        Map<String, Cost> before = read();
+        long start = System.nanoTime();
+        keepAwake(kv);
+        double nanos = (double) (System.nanoTime() - start);
+        since(before)
+            .forEach((server, cost) -> idlePerNano.merge(server, cost.times(1 / nanos), Cost::min));
+      }
+    }
+  }
+
+  /** Without any write, a node would slow its periodic work, which it doesn't during the loads. */
+  private static void keepAwake(KvApi kv) throws Exception {
+    for (int ms = 0; ms < IDLE_MS; ms += WAKE_MS) {
+      assertThat(kv.send("PUT", "/v1/kv/awake", new byte[0]).status()).isIn(200, 201);
+      Thread.sleep(WAKE_MS);
     }
   }
 

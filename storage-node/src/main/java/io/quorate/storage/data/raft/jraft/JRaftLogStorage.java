@@ -74,7 +74,9 @@ final class JRaftLogStorage implements LogStorage {
 
   boolean hasLearner(String nodeId) {
     ConfigurationEntry newest = configuration;
-    return newest != null && newest.getConf().getLearners().contains(PeerIds.of(nodeId));
+    return newest != null
+        && !newest.getConf().getLearners().isEmpty()
+        && newest.getConf().getLearners().contains(PeerIds.of(nodeId));
   }
 
   @Override
