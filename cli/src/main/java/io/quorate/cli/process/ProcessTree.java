@@ -39,6 +39,8 @@ final class ProcessTree {
   static Map<String, String> marked(Map<String, String> variables, String runId) {
     Map<String, String> marked = new HashMap<>(variables);
     marked.put(marker(runId), "1");
+    // Programs may use this one to tell their runs apart.
+    marked.put("QUORATE_RUN_ID", runId);
     return marked;
   }
 

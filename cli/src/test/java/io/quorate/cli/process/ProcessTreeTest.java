@@ -15,7 +15,8 @@ final class ProcessTreeTest {
   void theProgramOfANestedCommandKeepsTheOuterMarker() {
     Map<String, String> outer = ProcessTree.marked(Map.of(), "a-1");
 
-    assertThat(ProcessTree.marked(outer, "b-2")).containsAllEntriesOf(outer).hasSize(2);
+    assertThat(ProcessTree.marked(outer, "b-2"))
+        .isEqualTo(Map.of("QUORATE_RUN_a1", "1", "QUORATE_RUN_b2", "1", "QUORATE_RUN_ID", "b-2"));
   }
 
   @Test
