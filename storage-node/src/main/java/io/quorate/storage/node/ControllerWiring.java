@@ -225,8 +225,7 @@ final class ControllerWiring {
             replicas,
             () -> config.get().archiveMs() > 0 && !local.isDiskFull(),
             process.scheduler);
-    new RepeatedTask("recording a cut", recorder::tick)
-        .start(process.scheduler, 0, CutRecorder.INTERVAL_MS);
+    recorder.start(process.scheduler);
     NodeBackups backups =
         new NodeBackups(
             process.live,

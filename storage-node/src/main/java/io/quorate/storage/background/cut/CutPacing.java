@@ -31,6 +31,10 @@ final class CutPacing {
     pausesPaidAtMs = nowMs;
   }
 
+  boolean hasBusyTenants() {
+    return needsHold || needsPause;
+  }
+
   /** A pause is of use only with the hold that follows it. */
   boolean shouldPause(long nowMs) {
     return needsPause && nowMs >= holdAllowedAtMs && pausesPaidAtMs - nowMs <= PAUSE_BURST_MS;

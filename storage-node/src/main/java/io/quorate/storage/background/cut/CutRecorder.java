@@ -7,6 +7,8 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.time.AlignedTimer;
+import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -109,6 +112,31 @@ public final class CutRecorder {
   /** Makes the next cut that begins be recorded, even if no group has changed. */
   public void recordSoon() {
     isRequested.set(true);
+  }
+
+  /**
+   * Whether another tick is due in the middle of this interval. Otherwise an exclusion, followed by
+   * a cut that its hold delays, could leave a quiet tenant without a cut for more than a second.
+   */
+  boolean needsExtraTick() {
+    int pending = inFlight.get();
+    return pending > 0 && pending <= MAX_IN_FLIGHT / 2 && cuts.isUneven();
+  }
+
+  /** Ticks until the scheduler is shut down. */
+  public void start(ScheduledExecutorService scheduler) {
+    RepeatedTask tick = new RepeatedTask("recording a cut", this::tick);
+    var unused =
+        AlignedTimer.start(
+            scheduler,
+            0,
+            INTERVAL_MS,
+            () -> {
+              tick.run();
+              if (needsExtraTick()) {
+                var unusedTimer = scheduler.schedule(tick, INTERVAL_MS / 2, TimeUnit.MILLISECONDS);
+              }
+            });
   }
 
   /**

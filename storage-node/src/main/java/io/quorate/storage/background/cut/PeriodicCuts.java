@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Non-blocking. One thread at a time calls {@link #next}, and no call is made under the lock.
  */
 final class PeriodicCuts {
+  /**
+   * What two intervals leave of a second. A hold delays the instant of its cut by about a round.
+   */
+  private static final long UNEVEN_ROUND_MS = 1_000 - 2 * CutRecorder.INTERVAL_MS;
+
   private final CatalogFeed feed;
   private final LeaderRounds rounds;
   private final LongSupplier wallClockMs;
@@ -86,6 +91,11 @@ final class PeriodicCuts {
     return begun != null && rounds.times().isQuick()
         ? Optional.empty()
         : Optional.ofNullable(plan(groupIds)).map(plan -> take(groupIds, plan));
+  }
+
+  /** Whether holds over a slow link give some cuts their instants much later than others. */
+  synchronized boolean isUneven() {
+    return pacing.hasBusyTenants() && rounds.times().roundMs() >= UNEVEN_ROUND_MS;
   }
 
   private synchronized @Nullable Pause beginPause() {

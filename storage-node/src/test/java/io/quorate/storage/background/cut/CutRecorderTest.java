@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CutRecorderTest {
   private static final long START_MS = 1_000_000;
@@ -110,6 +112,29 @@ class CutRecorderTest {
     tickAt(1_200);
     tickAt(1_600);
     assertThat(fixture.calls).doesNotContain("hold n2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, true, true", "300, false, false", "20, true, false"})
+  void onlyHoldsOverASlowLinkNeedExtraCuts(int roundMs, boolean isBusy, boolean expected)
+      throws Exception {
+    fixture.beforeNextConfirm(
+        () -> {
+          fixture.measuredMs.addAndGet(roundMs);
+          if (isBusy) {
+            await(fixture.put("g2", 2));
+          }
+        });
+    tickAt(400);
+    CompletableFuture<Boolean> mayConfirm = new CompletableFuture<>();
+    fixture.beforeNextConfirm(() -> await(mayConfirm));
+
+    CompletionStage<?> cut = recorder.tick();
+    boolean isNeeded = recorder.needsExtraTick();
+    mayConfirm.complete(true);
+    await(cut);
+
+    assertThat(isNeeded).isEqualTo(expected);
   }
 
   @Test
