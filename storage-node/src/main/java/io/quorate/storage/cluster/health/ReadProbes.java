@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Tests with a linearizable read whether the groups that this node leads serve. A leader can have a
- * quorum and still serve nothing, for example while it applies a backlog. The read is left out if
- * the heartbeats show that it would succeed. At most one read of a group is in flight. Thread-safe,
- * except that one thread at a time calls {@link #probe}.
+ * quorum and still serve nothing, for example while it applies a backlog. Most reads are left out
+ * while the heartbeats show that they would succeed. At most one read of a group is in flight.
+ * Thread-safe, except that one thread at a time calls {@link #probe}.
  */
 public final class ReadProbes {
   /** Longer than an election or a transfer of leadership takes. */
@@ -25,7 +25,11 @@ public final class ReadProbes {
   /** A little more than the default interval of heartbeats. */
   private static final long RECENT_REPLY_MS = 200;
 
+  /** Heartbeats don't pass through the read path, so every so many probes read in any case. */
+  private static final int PROBES_PER_READ = 6;
+
   private final LongSupplier nanoTime;
+  private long probes;
 
   /** By group, when the first read began that has not been followed by a successful one. */
   private final Map<String, Long> unservedSince = new ConcurrentHashMap<>();
@@ -38,13 +42,15 @@ public final class ReadProbes {
 
   /** Starts a read on each of these replicas that was elected leader. */
   public void probe(Collection<RaftReplica> replicas) {
+    boolean isReadDue = ++probes % PROBES_PER_READ == 0;
     Set<String> led = new HashSet<>();
     for (RaftReplica replica : replicas) {
       RaftReplica.Status status = replica.status();
       // Not isLeader(), which is false until the backlog is applied.
       if (status.role().equals("leader")) {
         led.add(replica.groupId());
-        if (unservedSince.containsKey(replica.groupId())
+        if (isReadDue
+            || unservedSince.containsKey(replica.groupId())
             || !isConfirmed(status)
             || !replica.isLeader()) {
           read(replica);

@@ -76,12 +76,21 @@ class ReadProbesTest {
   @Test
   void heartbeatsReplaceTheReadsOfAnIdleLeaderUntilAReplyIsMissing() {
     applied = 9;
-    probeFor(5);
+    probeFor(2);
     assertThat(reads).isEmpty();
     assertThat(probes.finding("g1")).isEmpty();
 
     silentMs = 300;
     probeFor(3);
+    assertThat(probes.finding("g1")).isPresent();
+  }
+
+  @Test
+  void readsThatHangBesideGoodHeartbeatsAreReported() {
+    applied = 9;
+
+    probeFor(8);
+
     assertThat(probes.finding("g1")).isPresent();
   }
 
