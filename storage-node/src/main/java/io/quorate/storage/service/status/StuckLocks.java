@@ -35,15 +35,17 @@ final class StuckLocks {
     return group.machine().transactions().intents().entrySet().stream()
         .flatMap(
             ofTenant ->
-                stuckHomes(ofTenant.getValue(), nowMs)
+                stuckHomes(ofTenant.getValue(), group.groupId(), nowMs)
                     .map(home -> finding(name(ofTenant.getKey(), tenants), group.groupId(), home)))
         .limit(MAX_FINDINGS)
         .toList();
   }
 
-  private static Stream<String> stuckHomes(List<Intent> intents, long nowMs) {
+  /** A stage holds up its tenant's commits, even if it has no key in its home group. */
+  static Stream<String> stuckHomes(List<Intent> intents, String groupId, long nowMs) {
     return intents.stream()
-        .filter(intent -> intent.hasLocks() && nowMs - intent.stampMs() > STUCK_MS)
+        .filter(intent -> intent.hasLocks() || intent.home().equals(groupId))
+        .filter(intent -> nowMs - intent.stampMs() > STUCK_MS)
         .map(Intent::home)
         .distinct();
   }
@@ -55,7 +57,7 @@ final class StuckLocks {
   private static Finding finding(String tenant, String groupId, String home) {
     return Findings.warning(
         "locks_stuck",
-        "keys of tenant %s in %s have been locked for more than %s by transactions that its home group %s has not finished"
+        "tenant %s in %s has been blocked for more than %s by transactions that its home group %s has not finished"
             .formatted(tenant, groupId, TimeSpan.words(STUCK_MS), home),
         "Give %s a leader that can reach the leaders of the tenant's other groups, or recover the group that has lost its quorum. The locks then end by themselves; no command breaks them."
             .formatted(home));

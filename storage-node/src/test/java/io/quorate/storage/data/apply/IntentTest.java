@@ -213,6 +213,15 @@ class IntentTest {
   }
 
   @Test
+  void aFenceOfARemovedTenantLeavesNoRow() {
+    fixture.apply(new Command.RemoveTenant(TENANT, 100));
+
+    step(CommitCommand.newBuilder().setFence(300));
+
+    assertThat(rows()).isEmpty();
+  }
+
+  @Test
   void locksPinsAndRecordsSurviveARestart() {
     fixture.apply(new Operation.GrantLease(TENANT, 0, 1, LEASE, 1_000));
     TxnReply prepared = prepare(1, new TxnStep.Put(KEY, bytes("v"), Lifetime.ofLease(LEASE)));

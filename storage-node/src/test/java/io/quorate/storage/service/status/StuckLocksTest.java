@@ -14,6 +14,8 @@ import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.Await;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.OpenTransactions.Intent;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.commit.TxnCluster;
 import io.quorate.storage.data.group.Group;
@@ -60,6 +62,15 @@ final class StuckLocksTest {
     var unused = await(transfer);
     assertThat(findings(stampMs + 60_000)).isEmpty();
     assertThat(cluster.open("g2").oldestIntentMs(stampMs + 60_000)).isZero();
+  }
+
+  @Test
+  void aStageWithoutKeysIsStuckButAReceiptIsNot() {
+    List<Intent> keyless =
+        List.of(new Intent(1, 1, "g1", 1, KeyLocks.of(List.<KeyLocks>of()), List.of(), 0, 0));
+
+    assertThat(StuckLocks.stuckHomes(keyless, "g1", 60_000)).containsExactly("g1");
+    assertThat(StuckLocks.stuckHomes(keyless, "g2", 60_000)).isEmpty();
   }
 
   @Test

@@ -135,7 +135,10 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
 
   /** Tells a new leader of the home group which stages are applied, and keeps that true. */
   TxnReply fence(long stageRevision) {
-    if (stageRevision > applier.table().fence(tenantId)) {
+    // A removed tenant can't get another intent, and nothing would delete its fence.
+    boolean isGone =
+        ownership.removal(tenantId) != Ownership.Removal.NONE && !applier.open().has(tenantId);
+    if (!isGone && stageRevision > applier.table().fence(tenantId)) {
       applier.advanceTo(applier.revision() + 1);
       applier.table().setFence(tenantId, stageRevision, applier.revision());
     }
