@@ -40,7 +40,7 @@ public final class Bodies {
   public Bodies(Vertx vertx, BufferBudget budget, long timeoutMs) {
     this.budget = budget;
     this.timeoutNanos = timeoutMs * 1_000_000;
-    vertx.setPeriodic(AlignedTimer.delayMs(SWEEP_MS), SWEEP_MS, ignored -> sweep());
+    AlignedTimer.setPeriodic(vertx, SWEEP_MS, ignored -> sweep());
   }
 
   /**

@@ -41,7 +41,7 @@ public final class RateExchange {
     this.vertx = vertx;
     this.meters = meters;
     this.catalog = catalog;
-    this.timer = vertx.setPeriodic(AlignedTimer.delayMs(EVERY_MS), EVERY_MS, ignored -> tick());
+    this.timer = AlignedTimer.setPeriodic(vertx, EVERY_MS, ignored -> tick());
   }
 
   /** Stops the reports; call it before closing the catalog client. */

@@ -108,12 +108,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     context.runOnContext(
         ignored -> {
           ageTimer =
-              context
-                  .owner()
-                  .setPeriodic(
-                      AlignedTimer.delayMs(SourceRotation.CHECK_MS),
-                      SourceRotation.CHECK_MS,
-                      id -> checkAge());
+              AlignedTimer.setPeriodic(context.owner(), SourceRotation.CHECK_MS, id -> checkAge());
           connect();
         });
   }

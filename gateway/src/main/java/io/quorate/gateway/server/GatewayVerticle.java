@@ -135,8 +135,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> Instant.ofEpochMilli(shared.clock().nowMs()));
     Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
-    vertx.setPeriodic(
-        AlignedTimer.delayMs(AUDIT_DELETIONS_MS), AUDIT_DELETIONS_MS, ignored -> deletions.flush());
+    AlignedTimer.setPeriodic(vertx, AUDIT_DELETIONS_MS, ignored -> deletions.flush());
     if (dividesRates) {
       new WaitReporter(modules.metrics().queueWaits(), catalog, client).start(vertx);
       keepTime(client);
@@ -160,10 +159,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> shared.config().limits().tenantConnections(),
             new OpenRequests(config.limits().bufferedBytes()),
             LoopTimer.of(vertx));
-    vertx.setPeriodic(
-        AlignedTimer.delayMs(CHARGE_STREAMS_MS),
-        CHARGE_STREAMS_MS,
-        ignored -> admission.chargeStreams());
+    AlignedTimer.setPeriodic(vertx, CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
     RateExchange rates =
         dividesRates
             ? new RateExchange(vertx, shared.meters(), parts.client(), shared.settings())
@@ -225,10 +221,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> shared.catalog().current().getJobsList(),
             jobId -> client.poll(CatalogKeys.endedJob(jobId), JobRecord.parser()));
     client.onTracedJob(spans::follow);
-    vertx.setPeriodic(
-        AlignedTimer.delayMs(JobSpans.CHECK_INTERVAL_MS),
-        JobSpans.CHECK_INTERVAL_MS,
-        ignored -> spans.check());
+    AlignedTimer.setPeriodic(vertx, JobSpans.CHECK_INTERVAL_MS, ignored -> spans.check());
   }
 
   private void keepTime(NodeClient nodes) {
@@ -239,8 +232,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> catalog.loaded() ? Optional.of(catalog.current()) : Optional.empty(),
             (nodeId, request, timeoutMs) ->
                 nodes.call(nodeId, Methods.NODE_STATUS, request, timeoutMs).toCompletionStage());
-    vertx.setPeriodic(
-        AlignedTimer.delayMs(ClockPoll.TICK_MS), ClockPoll.TICK_MS, ignored -> poll.tick());
+    AlignedTimer.setPeriodic(vertx, ClockPoll.TICK_MS, ignored -> poll.tick());
   }
 
   /**

@@ -63,7 +63,7 @@ public final class DataStreams implements NodeClient {
             next -> vertx.setTimer(SWEEP_MS, ignored -> next.run()),
             () -> nodes.values().stream().anyMatch(NodeStream::needsSweeps),
             this::sweep);
-    vertx.setPeriodic(AlignedTimer.delayMs(IDLE_SWEEP_MS), IDLE_SWEEP_MS, ignored -> sweep());
+    AlignedTimer.setPeriodic(vertx, IDLE_SWEEP_MS, ignored -> sweep());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.quorate.proto.time;
 
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,13 +40,18 @@ public final class AlignedTimer {
     return timer;
   }
 
+  /** As {@link Vertx#setPeriodic}, but aligned. */
+  public static long setPeriodic(Vertx vertx, long periodMs, Handler<Long> task) {
+    return vertx.setPeriodic(delayMs(periodMs), periodMs, task);
+  }
+
   /** The time until the next multiple of a period. */
   public static long delayNanos(long periodMs) {
     long periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMs);
     return periodNanos - Math.floorMod(System.nanoTime(), periodNanos);
   }
 
-  /** The first delay that aligns a timer with a fixed rate, such as those of Vert.x. */
+  /** The first delay that aligns a timer with a fixed rate. */
   public static long delayMs(long periodMs) {
     return TimeUnit.NANOSECONDS.toMillis(delayNanos(periodMs)) + 1;
   }

@@ -90,8 +90,7 @@ public final class LinkMonitor implements Relays {
 
   public void start() {
     context.runOnContext(
-        ignored ->
-            tick(context.owner().setPeriodic(AlignedTimer.delayMs(TICK_MS), TICK_MS, this::tick)));
+        ignored -> tick(AlignedTimer.setPeriodic(context.owner(), TICK_MS, this::tick)));
   }
 
   /** Stops the checks. The connections close with Vert.x. */

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.catalog.VersionRuleStarts;
@@ -76,9 +77,7 @@ public final class RoutingTable {
     for (GroupRecord group : view.getGroupsList()) {
       table.groups.put(
           group.getGroupId(), new GroupRoute(group.getGroupId(), group.getReplicasList()));
-      Set<String> voters = new HashSet<>(group.getReplicasList());
-      group.getLearnersList().forEach(voters::remove);
-      table.voters.put(group.getGroupId(), voters);
+      table.voters.put(group.getGroupId(), Set.copyOf(Memberships.of(group).getVotersList()));
     }
     view.getRemovedTenantsList().forEach(gone -> table.removed.add(gone.getTenantId()));
     if (!table.groups.keySet().containsAll(directory.shardsByGroup().keySet())) {

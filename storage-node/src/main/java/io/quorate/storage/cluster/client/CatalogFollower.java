@@ -82,8 +82,7 @@ public final class CatalogFollower {
   public void start() {
     context.runOnContext(
         ignored -> {
-          vertx.setPeriodic(
-              AlignedTimer.delayMs(IDLE_CHECK_MS), IDLE_CHECK_MS, id -> wakeIfNeeded());
+          AlignedTimer.setPeriodic(vertx, IDLE_CHECK_MS, id -> wakeIfNeeded());
           wake();
         });
   }

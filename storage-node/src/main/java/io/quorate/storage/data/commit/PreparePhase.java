@@ -24,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects the votes of one attempt, from all groups at once or in the order of their ids. Only in
@@ -36,7 +34,6 @@ import org.slf4j.LoggerFactory;
  * That needs a new id, because an abort can arrive late.
  */
 final class PreparePhase {
-  private static final Logger LOG = LoggerFactory.getLogger(PreparePhase.class);
 
   /** A participant gets this long to reply, besides its wait for locks and the slack for load. */
   private static final long CALL_MS = 1_000;
@@ -303,19 +300,8 @@ final class PreparePhase {
     asked.forEach(this::abort);
   }
 
-  /** If the message is lost, the participant finds its intent orphaned within a second. */
   private void abort(String groupId) {
-    CommitCommand.Builder command = command();
-    command.getResolveBuilder().addAborts(id);
-    peers
-        .call(TxnCall.newBuilder().setGroupId(groupId).setCommand(command).build(), CALL_MS)
-        .whenComplete(
-            (reply, error) -> {
-              if (error != null) {
-                LOG.debug(
-                    "abort not delivered, the participant will inquire group={}", groupId, error);
-              }
-            });
+    peers.discard(plan.operation().tenantId(), groupId, List.of(id));
   }
 
   static @Nullable ErrorCode refusalIn(TxnReply reply) {

@@ -1,6 +1,5 @@
 package io.quorate.storage.data.commit;
 
-import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnParticipant;
 import io.quorate.internal.v1.TxnRecord;
 import io.quorate.storage.data.group.TaskTimer;
@@ -9,20 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells participants to delete the receipts of finished transactions, several in one call. {@link
  * OrphanedIntents} deletes those whose call is lost. Thread-safe and non-blocking.
  */
 final class ReceiptCleanup {
-  private static final Logger LOG = LoggerFactory.getLogger(ReceiptCleanup.class);
 
   /** Short, because receipts delay a move, and count towards a participant's limit on intents. */
   private static final long COLLECT_MS = 20;
-
-  private static final long CALL_MS = 1_000;
 
   private final TaskTimer timer;
   private final TxnPeers peers;
@@ -42,30 +36,13 @@ final class ReceiptCleanup {
     for (TxnParticipant participant : record.getParticipantsList()) {
       Holder holder = new Holder(tenantId, participant.getGroupId());
       if (!due.containsKey(holder)) {
-        timer.after(COLLECT_MS, () -> send(holder));
+        timer.after(COLLECT_MS, () -> peers.discard(tenantId, holder.groupId(), take(holder)));
       }
       due.computeIfAbsent(holder, first -> new TreeSet<>()).add(record.getId());
     }
   }
 
-  private void send(Holder holder) {
-    TxnCall.Builder call = TxnCall.newBuilder().setGroupId(holder.groupId());
-    synchronized (this) {
-      call.getCommandBuilder()
-          .setTenantId(holder.tenantId())
-          .getResolveBuilder()
-          .addAllAborts(Objects.requireNonNull(due.remove(holder)));
-    }
-    peers
-        .call(call.build(), CALL_MS)
-        .whenComplete(
-            (reply, error) -> {
-              if (error != null) {
-                LOG.debug(
-                    "receipts not deleted, the participant will inquire group={}",
-                    holder.groupId(),
-                    error);
-              }
-            });
+  private synchronized Set<Long> take(Holder holder) {
+    return Objects.requireNonNull(due.remove(holder));
   }
 }

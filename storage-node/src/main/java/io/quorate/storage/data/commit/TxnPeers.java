@@ -3,10 +3,14 @@ package io.quorate.storage.data.commit;
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.routing.RoutingTable;
+import java.util.Collection;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.LoggerFactory;
 
 /** The cluster, as the two-phase commit uses it. Thread-safe and non-blocking. */
 public interface TxnPeers {
+  long DISCARD_TIMEOUT_MS = 1_000;
+
   /** Calls the probable leader of a group. It fails if that does not reply within the timeout. */
   CompletionStage<TxnReply> call(TxnCall call, long timeoutMs);
 
@@ -18,6 +22,26 @@ public interface TxnPeers {
   RoutingTable routing();
 
   long randomId();
+
+  /**
+   * Tells a participant to delete the intents or receipts of some attempts. If the call is lost,
+   * its {@link OrphanedIntents} finds them within a second.
+   */
+  default void discard(int tenantId, String groupId, Collection<Long> ids) {
+    TxnCall.Builder call = TxnCall.newBuilder().setGroupId(groupId);
+    call.getCommandBuilder().setTenantId(tenantId).getResolveBuilder().addAllAborts(ids);
+    call(call.build(), DISCARD_TIMEOUT_MS)
+        .whenComplete(
+            (reply, error) -> {
+              if (error != null) {
+                LoggerFactory.getLogger(TxnPeers.class)
+                    .debug(
+                        "intents not discarded, the participant will inquire group={}",
+                        groupId,
+                        error);
+              }
+            });
+  }
 
   /**
    * Whether a group that the routes of an epoch named is gone. A group that was removed had no
