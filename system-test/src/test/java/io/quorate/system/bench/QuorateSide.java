@@ -48,9 +48,25 @@ public final class QuorateSide implements Side {
       throws IOException, InterruptedException {
     int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
     DevCluster.Options options = new DevCluster.Options(groups, environment);
-    return new QuorateSide(
+    DevCluster cluster =
         DevCluster.start(
-            name, options, data -> {}, hasEtcdPort ? List.of("--etcd", "0") : List.of()));
+            name, options, data -> {}, hasEtcdPort ? List.of("--etcd", "0") : List.of());
+    try {
+      balanceLeaders(cluster, groups);
+      return new QuorateSide(cluster);
+    } catch (Throwable failure) {
+      cluster.close();
+      throw failure;
+    }
+  }
+
+  /** Otherwise the cluster does that after five minutes, and a warm load gets a cold leader. */
+  private static void balanceLeaders(DevCluster cluster, int groups)
+      throws IOException, InterruptedException {
+    List<String> nodes = cluster.nodeIds();
+    for (int i = 0; i <= groups; i++) {
+      cluster.admin().makeLeader(i < groups ? "g" + (i + 1) : "meta", nodes.get(i % nodes.size()));
+    }
   }
 
   public static QuorateSide start(String name, int groups)
