@@ -151,6 +151,10 @@
                   <shadedPattern>io.quorate.shaded.proto.grpc.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>io.quorate.proto.vertx.</pattern>
+                  <shadedPattern>io.quorate.shaded.proto.vertx.</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.quorate.proto.tls.</pattern>
                   <shadedPattern>io.quorate.shaded.proto.tls.</shadedPattern>
                 </relocation>

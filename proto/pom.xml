@@ -32,6 +32,10 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-common</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-grpc-client</artifactId>
+    </dependency>
     <!-- XXH64, the published shard hash: XXHashFactory.safeInstance() needs no native code. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>

@@ -14,6 +14,7 @@ import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFiles;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -21,10 +22,8 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
-import io.vertx.grpc.client.impl.GrpcClientImpl;
 import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,12 +61,11 @@ final class NodeCalls {
     try {
       // Only this constructor takes both options and an HTTP client.
       client =
-          new GrpcClientImpl(
+          VertxGrpc.client(
               vertx,
-              new GrpcClientOptions().setMaxMessageSize(MAX_ANSWER_BYTES),
+              MAX_ANSWER_BYTES,
               new ProbedClient(
-                  vertx, httpOptions(vertx, tls, timeouts.connectMs()), timeouts.pingIntervalMs()),
-              true) {};
+                  vertx, httpOptions(vertx, tls, timeouts.connectMs()), timeouts.pingIntervalMs()));
     } catch (RuntimeException | Error e) {
       var unused = vertx.close();
       throw e;

@@ -2,10 +2,11 @@ package io.quorate.gateway.batch;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.quorate.proto.vertx.VertxContexts;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
@@ -50,7 +51,7 @@ public interface LoopTimer {
 
   /** Returns the timer of the calling event loop. */
   static LoopTimer of(Vertx vertx, LongSupplier clusterTimeMs) {
-    ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
+    Context context = vertx.getOrCreateContext();
     return new LoopTimer() {
       @Override
       public long nanoTime() {
@@ -76,9 +77,8 @@ public interface LoopTimer {
       public void scheduleNanos(long delayNanos, Runnable task) {
         // Vert.x has no timers below a millisecond.
         var unused =
-            context
-                .nettyEventLoop()
-                .schedule(() -> context.emit(task, Runnable::run), delayNanos, NANOSECONDS);
+            VertxContexts.eventLoop(context)
+                .schedule(() -> VertxContexts.emit(context, task), delayNanos, NANOSECONDS);
       }
 
       @Override

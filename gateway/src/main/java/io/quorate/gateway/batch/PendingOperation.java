@@ -8,6 +8,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.TenantRoute;
+import io.quorate.proto.vertx.VertxContexts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.OptionalLong;
@@ -177,7 +178,7 @@ final class PendingOperation<O, R> {
       if (traced == null) {
         delivery.run();
       } else {
-        traced.context().dispatch(delivery);
+        VertxContexts.dispatch(traced.context(), delivery);
       }
     } catch (RuntimeException e) {
       log.error("completion handler of an operation failed", e);

@@ -9,6 +9,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -17,7 +18,6 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.grpc.common.CodecException;
 import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.WireFormat;
-import io.vertx.grpc.common.impl.Utils;
 import java.io.IOException;
 
 /**
@@ -110,7 +110,7 @@ final class QuorateWire extends GrpcWire {
     QuorateException error = Problems.errorOf(failure);
     isPlain = false;
     MultiMap trailers =
-        putStatus(response, error.code().grpcStatus(), Utils.utf8PercentEncode(error.detail()));
+        putStatus(response, error.code().grpcStatus(), VertxGrpc.percentEncode(error.detail()));
     GrpcTrailers.put(trailers, error);
     return response.end();
   }

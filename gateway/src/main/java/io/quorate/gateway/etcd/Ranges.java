@@ -13,8 +13,8 @@ import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.RangeSelection;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.StepResult;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.Future;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -231,7 +231,7 @@ record Ranges(TenantStore store, DataPlane plane) {
       RangeResponse head = Messages.response(call.header(pages.tenantRevision()), total);
       if (buffered != null) {
         responses.end(
-            head, BufferInternal.buffer(Unpooled.wrappedBuffer(buffered.toArray(byte[][]::new))));
+            head, NettyBuffers.wrap(Unpooled.wrappedBuffer(buffered.toArray(byte[][]::new))));
         return Future.succeededFuture();
       }
       return paced(call, responses.beginParts(head, (int) bytes))

@@ -1,15 +1,14 @@
 package io.quorate.gateway.etcd;
 
 import com.google.protobuf.CodedOutputStream;
-import io.netty.buffer.Unpooled;
 import io.quorate.etcd.v3.Event;
 import io.quorate.etcd.v3.KeyValue;
 import io.quorate.etcd.v3.WatchResponse;
 import io.quorate.gateway.watch.WatchPage;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,7 +50,7 @@ final class WatchEvents {
     page.transactions()
         .forEach(
             revision -> revision.changes().forEach(change -> response.addEvents(event(change))));
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(response.build().toByteArray()));
+    return NettyBuffers.wrap(response.build().toByteArray());
   }
 
   /**

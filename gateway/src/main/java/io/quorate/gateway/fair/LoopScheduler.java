@@ -4,9 +4,9 @@ import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.proto.fair.Contention;
 import io.quorate.proto.fair.FairQueue;
 import io.quorate.proto.fair.Work;
+import io.quorate.proto.vertx.VertxContexts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -98,8 +98,7 @@ public final class LoopScheduler {
 
   /** Its listeners run on the current request's context, which holds the request's trace. */
   static <T> Promise<T> promiseOfRequest() {
-    ContextInternal context = ContextInternal.current();
-    return context == null ? Promise.promise() : context.promise();
+    return VertxContexts.promise();
   }
 
   /** Netty runs queued tasks back to back, but polls its sockets before a new timer. */

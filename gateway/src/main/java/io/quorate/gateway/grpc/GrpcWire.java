@@ -8,12 +8,12 @@ import com.google.protobuf.Message;
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -82,15 +82,14 @@ public abstract class GrpcWire extends Wire {
 
   @Override
   public Buffer encode(Message message) {
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(firstPart(message, 0)));
+    return NettyBuffers.wrap(Unpooled.wrappedBuffer(firstPart(message, 0)));
   }
 
   @Override
   public Buffer encode(Message head, Buffer rest) {
-    return BufferInternal.buffer(
+    return NettyBuffers.wrap(
         Unpooled.wrappedBuffer(
-            Unpooled.wrappedBuffer(firstPart(head, rest.length())),
-            ((BufferInternal) rest).getByteBuf()));
+            Unpooled.wrappedBuffer(firstPart(head, rest.length())), NettyBuffers.unwrap(rest)));
   }
 
   /** The start of a message, after which so many bytes of further fields follow. */

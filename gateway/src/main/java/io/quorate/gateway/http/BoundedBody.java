@@ -1,5 +1,6 @@
 package io.quorate.gateway.http;
 
+import io.quorate.gateway.vertx.RoutingContexts;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -7,7 +8,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.impl.RoutingContextInternal;
 
 /**
  * Reads the body of a request for a {@link RouteModule}, as it was sent. Vert.x's own handler also
@@ -66,7 +66,7 @@ public final class BoundedBody {
 
   private void end() {
     if (!context.failed()) {
-      ((RoutingContextInternal) context).setBody(body);
+      RoutingContexts.setBody(context, body);
       context.next();
     }
   }

@@ -6,6 +6,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -14,7 +15,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.streams.WriteStream;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -114,9 +114,9 @@ public final class Exchange {
     if (request.version() == HttpVersion.HTTP_2) {
       // Other streams may share the connection.
       abort(request.response());
-    } else if (request.connection() instanceof ConnectionBase connection) {
+    } else {
       // Vert.x closes a connection only after flushing it, which would never finish here.
-      var unused = connection.channelHandlerContext().close();
+      var unused = NettyChannels.handlerContext(request.connection()).close();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.gateway.http;
 
+import io.quorate.proto.vertx.ForwardingRequest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -7,8 +8,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -19,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * §9.3.2). Vert.x leaves bodies out over HTTP/1.1 only, and a client that gets one resets the
  * stream.
  */
-public final class HeadRequest extends HttpServerRequestWrapper {
+public final class HeadRequest extends ForwardingRequest {
   private final HttpServerResponse response;
 
-  private HeadRequest(HttpServerRequestInternal request) {
+  private HeadRequest(HttpServerRequest request) {
     super(request);
     HttpServerResponse real = request.response();
     response =
@@ -35,10 +34,8 @@ public final class HeadRequest extends HttpServerRequestWrapper {
 
   /** Wraps a HEAD request over HTTP/2; returns any other request unchanged. */
   public static HttpServerRequest of(HttpServerRequest request) {
-    return HttpMethod.HEAD.equals(request.method())
-            && request.version() == HttpVersion.HTTP_2
-            && request instanceof HttpServerRequestInternal internal
-        ? new HeadRequest(internal)
+    return HttpMethod.HEAD.equals(request.method()) && request.version() == HttpVersion.HTTP_2
+        ? new HeadRequest(request)
         : request;
   }
 

@@ -1,9 +1,8 @@
 package io.quorate.gateway.http;
 
 import io.netty.util.NetUtil;
+import io.quorate.proto.vertx.ForwardingRequest;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import io.vertx.core.net.SocketAddress;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -75,7 +74,7 @@ public final class TrustedProxies {
     if (networks.isEmpty() || !request.headers().contains(HEADER)) {
       return request;
     }
-    return new HttpServerRequestWrapper((HttpServerRequestInternal) request) {
+    return new ForwardingRequest(request) {
       @Override
       public @Nullable SocketAddress remoteAddress() {
         SocketAddress peer = request.remoteAddress();

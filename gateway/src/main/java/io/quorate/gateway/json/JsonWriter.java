@@ -11,8 +11,8 @@ import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Modification;
 import io.quorate.proto.time.Timestamps;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -58,7 +58,7 @@ public final class JsonWriter {
       JsonWriter out = new JsonWriter(initialBytes);
       piece.write(out, out.json);
       out.json.close();
-      return BufferInternal.buffer(out.bytes);
+      return NettyBuffers.wrap(out.bytes);
     } catch (IOException e) {
       throw new IllegalStateException("writing to memory failed", e);
     }

@@ -2,7 +2,6 @@ package io.quorate.gateway.kv;
 
 import static io.quorate.proto.error.QuorateException.invalidField;
 
-import io.netty.buffer.Unpooled;
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
@@ -22,11 +21,11 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -207,10 +206,7 @@ public final class KvRoutes {
       return;
     }
     record(response, entry);
-    plane.sending(
-        exchange.tenantId(),
-        length,
-        response.end(BufferInternal.buffer(Unpooled.wrappedBuffer(entry.value()))));
+    plane.sending(exchange.tenantId(), length, response.end(NettyBuffers.wrap(entry.value())));
   }
 
   private static void record(HttpServerResponse response, Entry entry) {

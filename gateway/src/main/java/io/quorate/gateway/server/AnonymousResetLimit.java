@@ -10,8 +10,8 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.quorate.proto.guard.GuardedConnection;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -35,8 +35,8 @@ final class AnonymousResetLimit extends Http2FrameListenerDecorator {
 
   /** Installs this from a server's connection handler. Ignores HTTP/1 connections. */
   static void install(HttpConnection connection) {
-    if (connection instanceof ConnectionBase base
-        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler http2) {
+    Http2ConnectionHandler http2 = NettyChannels.http2(connection);
+    if (http2 != null) {
       AnonymousResetLimit limit =
           new AnonymousResetLimit(
               http2.decoder().frameListener(), GuardedConnection.of(connection));

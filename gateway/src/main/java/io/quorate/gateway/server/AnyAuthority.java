@@ -6,9 +6,9 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.HostAndPort;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Drops an {@code :authority} that is no host and port, for which Vert.x would reset the stream.
@@ -21,8 +21,8 @@ final class AnyAuthority extends Http2FrameListenerDecorator {
 
   /** Installs this from a server's connection handler. Ignores HTTP/1 connections. */
   static void install(HttpConnection connection) {
-    if (connection instanceof ConnectionBase base
-        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler http2) {
+    Http2ConnectionHandler http2 = NettyChannels.http2(connection);
+    if (http2 != null) {
       http2.decoder().frameListener(new AnyAuthority(http2.decoder().frameListener()));
     }
   }

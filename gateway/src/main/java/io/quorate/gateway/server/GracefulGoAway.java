@@ -5,12 +5,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
-import io.quorate.proto.rpc.SharedFlush;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
-import io.vertx.core.net.impl.ShutdownEvent;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,15 +28,15 @@ final class GracefulGoAway extends ChannelInboundHandlerAdapter {
 
   /** Installs this from a server's connection handler. Ignores HTTP/1 connections. */
   static void install(HttpConnection connection) {
-    if (SharedFlush.isHttp2(connection)) {
-      ChannelHandlerContext http2 = ((ConnectionBase) connection).channelHandlerContext();
+    if (NettyChannels.isHttp2(connection)) {
+      ChannelHandlerContext http2 = NettyChannels.handlerContext(connection);
       http2.pipeline().addBefore(http2.name(), null, new GracefulGoAway(connection, http2));
     }
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (!(event instanceof ShutdownEvent)) {
+    if (!NettyChannels.isShutdown(event)) {
       context.fireUserEventTriggered(event);
       return;
     }

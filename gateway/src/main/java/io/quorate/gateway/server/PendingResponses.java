@@ -9,8 +9,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Suspends the idle timeout of an HTTP/1 connection while its client waits for a response: a
@@ -23,11 +23,9 @@ final class PendingResponses extends ChannelDuplexHandler {
   private PendingResponses() {}
 
   static void install(HttpConnection connection) {
-    if (connection instanceof ConnectionBase base) {
-      ChannelHandlerContext context = base.channelHandlerContext();
-      if (context.pipeline().get(HttpRequestDecoder.class) != null) {
-        context.pipeline().addBefore(context.name(), null, new PendingResponses());
-      }
+    ChannelHandlerContext context = NettyChannels.handlerContext(connection);
+    if (context.pipeline().get(HttpRequestDecoder.class) != null) {
+      context.pipeline().addBefore(context.name(), null, new PendingResponses());
     }
   }
 

@@ -1,8 +1,8 @@
 package io.quorate.gateway.server;
 
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Bounds the unsent bytes in the kernel's send buffer of a connection (TCP_NOTSENT_LOWAT): else it
@@ -19,9 +19,7 @@ final class SendBufferLimit {
    * closed before their first request head was complete. Only Linux's epoll transport supports it.
    */
   static void bound(HttpConnection connection) {
-    if (connection instanceof ConnectionBase base
-        && base.channel() instanceof EpollSocketChannel channel
-        && channel.isOpen()) {
+    if (NettyChannels.of(connection) instanceof EpollSocketChannel channel && channel.isOpen()) {
       channel.config().setTcpNotSentLowAt(MOST_BYTES);
     }
   }

@@ -3,10 +3,10 @@ package io.quorate.gateway.trace;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.quorate.internal.v1.Actor;
+import io.quorate.proto.vertx.VertxContexts;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,17 +14,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param context runs all callbacks of the request, which links its later operations to the span
  */
-public record TracedRequest(Span span, ContextInternal context) {
+public record TracedRequest(Span span, Context context) {
   /** Returns null if the request is not traced. */
   public static @Nullable TracedRequest of(HttpServerRequest request) {
-    return request instanceof HttpServerRequestInternal internal ? in(internal.context()) : null;
+    return in(VertxContexts.of(request));
   }
 
-  static @Nullable TracedRequest in(@Nullable ContextInternal context) {
-    // Most requests are not traced, and have no map.
-    Map<Object, Object> locals =
-        context == null ? null : context.getLocal(ContextInternal.LOCAL_MAP);
-    return locals == null ? null : (TracedRequest) locals.get(Traces.class);
+  static @Nullable TracedRequest in(@Nullable Context context) {
+    return context == null ? null : VertxContexts.local(context, TracedRequest.class);
+  }
+
+  /** Makes the current request a traced one. */
+  static void begin(Span span) {
+    Context context = Vertx.currentContext();
+    if (context != null) {
+      VertxContexts.putLocal(context, TracedRequest.class, new TracedRequest(span, context));
+    }
   }
 
   public void nameAction(String name) {

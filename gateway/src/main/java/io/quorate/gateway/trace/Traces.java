@@ -17,9 +17,8 @@ import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.proto.frame.NodeTimes;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -123,12 +122,7 @@ public final class Traces implements AutoCloseable {
     if (!span.getSpanContext().isSampled()) {
       return null;
     }
-    ContextInternal context = ContextInternal.current();
-    if (context != null) {
-      context
-          .getLocal(ContextInternal.LOCAL_MAP, ConcurrentHashMap::new)
-          .put(Traces.class, new TracedRequest(span, context));
-    }
+    TracedRequest.begin(span);
     return span;
   }
 
@@ -146,7 +140,7 @@ public final class Traces implements AutoCloseable {
 
   /** The current request, if it is traced. */
   public @Nullable TracedRequest current() {
-    return tracer == null ? null : TracedRequest.in(ContextInternal.current());
+    return tracer == null ? null : TracedRequest.in(Vertx.currentContext());
   }
 
   /** Adds spans for the steps of a batch that carried operations of the request. */

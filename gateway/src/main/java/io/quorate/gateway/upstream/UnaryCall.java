@@ -9,6 +9,7 @@ import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -16,7 +17,6 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.StreamResetException;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.grpc.common.CodecException;
 import io.vertx.grpc.common.GrpcMessage;
 import io.vertx.grpc.common.WireFormat;
@@ -72,9 +72,8 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   private Buffer frame(Q message) {
     Buffer payload = method.client().encoder().encode(message, WireFormat.PROTOBUF).payload();
     Buffer prefix = Buffer.buffer(PREFIX_BYTES).appendByte((byte) 0).appendInt(payload.length());
-    return BufferInternal.buffer(
-        Unpooled.wrappedBuffer(
-            ((BufferInternal) prefix).getByteBuf(), ((BufferInternal) payload).getByteBuf()));
+    return NettyBuffers.wrap(
+        Unpooled.wrappedBuffer(NettyBuffers.unwrap(prefix), NettyBuffers.unwrap(payload)));
   }
 
   private Future<R> receive(HttpClientResponse response) {

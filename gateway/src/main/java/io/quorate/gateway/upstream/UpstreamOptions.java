@@ -8,13 +8,12 @@ import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.link.RelayingClient;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
-import io.vertx.grpc.client.impl.GrpcClientImpl;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -65,11 +64,7 @@ public record UpstreamOptions(
   /** A client for streams to storage nodes. */
   public GrpcClient grpcClient(Vertx vertx, long maxMessageBytes) {
     // Only this constructor takes both options and an HTTP client.
-    return new GrpcClientImpl(
-        vertx,
-        new GrpcClientOptions().setMaxMessageSize(maxMessageBytes),
-        httpClient(vertx),
-        true) {};
+    return VertxGrpc.client(vertx, maxMessageBytes, httpClient(vertx));
   }
 
   HttpClient httpClient(Vertx vertx) {

@@ -2,8 +2,8 @@ package io.quorate.gateway.watch;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class SharedBuffer {
     }
     Buffer copy = first;
     try {
-      copy = BufferInternal.buffer(direct(first));
+      copy = NettyBuffers.wrap(direct(first));
     } catch (OutOfMemoryError e) {
       // Direct memory has its own limit; fall back to the slower heap buffer.
       log.warn("direct memory exhausted, using the heap bytes={}", first.length());
@@ -46,7 +46,7 @@ final class SharedBuffer {
 
   private static ByteBuf direct(Buffer bytes) {
     ByteBuffer memory = ByteBuffer.allocateDirect(bytes.length());
-    memory.put(((BufferInternal) bytes).getByteBuf().nioBuffer()).flip();
+    memory.put(NettyBuffers.unwrap(bytes).nioBuffer()).flip();
     return Unpooled.wrappedBuffer(memory);
   }
 }

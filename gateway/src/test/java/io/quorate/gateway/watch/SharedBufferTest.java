@@ -2,8 +2,8 @@ package io.quorate.gateway.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,11 +39,11 @@ final class SharedBufferTest {
   void areNotUsedUpBySending() {
     var unused = get();
     Buffer second = get();
-    ((BufferInternal) second).getByteBuf().skipBytes(4).release();
+    NettyBuffers.unwrap(second).skipBytes(4).release();
     assertThat(get().toString()).isEqualTo("some bytes");
   }
 
   private static boolean isDirect(Buffer bytes) {
-    return ((BufferInternal) bytes).getByteBuf().isDirect();
+    return NettyBuffers.unwrap(bytes).isDirect();
   }
 }

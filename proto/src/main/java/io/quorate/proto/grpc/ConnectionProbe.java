@@ -4,12 +4,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.AttributeKey;
 import io.quorate.proto.time.AlignedTimer;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,10 +63,8 @@ public final class ConnectionProbe {
   }
 
   private static void start(HttpConnection connection, int intervalMs, boolean isPassive) {
-    if (connection instanceof ConnectionBase base
-        && !isProbed(base.channel())
-        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler) {
-      Channel channel = base.channel();
+    if (NettyChannels.isHttp2(connection) && !isProbed(NettyChannels.of(connection))) {
+      Channel channel = NettyChannels.of(connection);
       ConnectionProbe probe =
           new ConnectionProbe(connection, intervalMs, isPassive, () -> abort(channel));
       channel.attr(KEY).set(probe);

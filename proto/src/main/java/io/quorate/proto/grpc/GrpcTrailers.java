@@ -4,8 +4,8 @@ import io.quorate.proto.bytes.PercentDecoder;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.vertx.core.MultiMap;
-import io.vertx.grpc.common.impl.Utils;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -23,7 +23,7 @@ public record GrpcTrailers(MultiMap headers, MultiMap trailers) {
   /** Writes what an error adds to its gRPC status and message. */
   public static void put(MultiMap trailers, QuorateException error) {
     trailers.set(CODE, error.code().code());
-    error.field().ifPresent(field -> trailers.set(FIELD, Utils.utf8PercentEncode(field)));
+    error.field().ifPresent(field -> trailers.set(FIELD, VertxGrpc.percentEncode(field)));
     if (error instanceof PreconditionFailedException refusal) {
       trailers.set(CURRENT_REVISION, Long.toString(refusal.currentRevision()));
     }

@@ -4,6 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.AttributeKey;
+import io.quorate.proto.vertx.NettyChannels;
+import io.quorate.proto.vertx.PoolCloser;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -13,8 +15,6 @@ import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.http.StreamResetException;
-import io.vertx.core.internal.http.HttpClientInternal;
-import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -52,7 +52,7 @@ public final class ProbedClient implements HttpClient {
             .with(new PoolOptions().setHttp2MaxSize(1).setMaxWaitQueueSize(MAX_WAITING_CALLS))
             .withConnectHandler(connection -> ConnectionProbe.start(connection, pingIntervalMs))
             .build();
-    this.channels = channelsOf(pool);
+    this.channels = NettyChannels.openedBy(pool);
     this.closer = PoolCloser.of(pool);
   }
 
@@ -96,18 +96,6 @@ public final class ProbedClient implements HttpClient {
             }
           };
       var unused = channel.eventLoop().schedule(expire, waitMs, TimeUnit.MILLISECONDS);
-    }
-  }
-
-  /** Vert.x reports a connection only after its handshake. */
-  private static ChannelGroup channelsOf(HttpClient pool) {
-    Object sockets = ((HttpClientInternal) pool).netClient();
-    try {
-      Field field = sockets.getClass().getDeclaredField("channelGroup");
-      field.setAccessible(true);
-      return (ChannelGroup) field.get(sockets);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Vert.x keeps a client's channels elsewhere", e);
     }
   }
 

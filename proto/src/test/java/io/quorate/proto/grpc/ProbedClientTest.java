@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -11,7 +12,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -111,7 +111,7 @@ final class ProbedClientTest {
   }
 
   private static void failWrite(HttpConnection connection) {
-    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    ChannelHandlerContext context = NettyChannels.handlerContext(connection);
     ((Http2ConnectionHandler) context.handler())
         .onError(context, true, new IOException("broken pipe"));
   }

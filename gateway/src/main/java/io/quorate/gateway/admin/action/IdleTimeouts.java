@@ -2,10 +2,10 @@ package io.quorate.gateway.admin.action;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,12 +17,10 @@ final class IdleTimeouts {
 
   /** Suspends the idle timeout until an action ends, which must have a deadline of its own. */
   static <R> Future<R> suspendDuring(Future<R> action, HttpServerRequest request) {
-    if (action.isComplete()
-        || request.version() == HttpVersion.HTTP_2
-        || !(request.connection() instanceof ConnectionBase connection)) {
+    if (action.isComplete() || request.version() == HttpVersion.HTTP_2) {
       return action;
     }
-    ChannelHandlerContext context = connection.channelHandlerContext();
+    ChannelHandlerContext context = NettyChannels.handlerContext(request.connection());
     IdleStateHandler idle = context.pipeline().get(IdleStateHandler.class);
     if (idle == null) {
       return action;

@@ -10,11 +10,12 @@ import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -95,10 +96,10 @@ public final class CallTransport {
    * its idle timeout instead, and so is closed after this response.
    */
   public void allowSilence() {
+    HttpConnection connection = request().connection();
     if (request().version() != HttpVersion.HTTP_2
-        && request().connection() instanceof ConnectionBase connection
-        && connection.channelHandlerContext().pipeline().get(IDLE_HANDLER) != null) {
-      connection.channelHandlerContext().pipeline().remove(IDLE_HANDLER);
+        && NettyChannels.of(connection).pipeline().get(IDLE_HANDLER) != null) {
+      NettyChannels.of(connection).pipeline().remove(IDLE_HANDLER);
       exchange.response().putHeader(HttpHeaders.CONNECTION, "close");
       responses.whenOver(connection::close);
     }

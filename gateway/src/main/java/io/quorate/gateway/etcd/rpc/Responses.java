@@ -1,7 +1,6 @@
 package io.quorate.gateway.etcd.rpc;
 
 import com.google.protobuf.Message;
-import io.netty.buffer.Unpooled;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.grpc.CallResponse;
 import io.quorate.gateway.grpc.GrpcWire;
@@ -9,9 +8,9 @@ import io.quorate.gateway.grpc.Wire;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.guard.GuardedConnection;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
@@ -84,7 +83,7 @@ public final class Responses extends CallResponse<Message> {
   }
 
   public Future<Void> sendPart(Message fields) {
-    return write(BufferInternal.buffer(Unpooled.wrappedBuffer(fields.toByteArray())));
+    return write(NettyBuffers.wrap(fields.toByteArray()));
   }
 
   @Override

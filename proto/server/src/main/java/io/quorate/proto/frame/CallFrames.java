@@ -5,8 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.vertx.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -57,7 +57,7 @@ public final class CallFrames {
 
   /** A slice of an array as a message, without a copy. It keeps the whole array on the heap. */
   public static Buffer message(byte[] bytes, int offset, int length) {
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes, offset, length));
+    return NettyBuffers.wrap(Unpooled.wrappedBuffer(bytes, offset, length));
   }
 
   /** Reads a message in place. */
@@ -68,13 +68,13 @@ public final class CallFrames {
   }
 
   private static ByteBuf onHeap(Buffer message) {
-    ByteBuf buffer = ((BufferInternal) message).getByteBuf();
+    ByteBuf buffer = NettyBuffers.unwrap(message);
     return buffer.hasArray() ? buffer : Unpooled.wrappedBuffer(message.getBytes());
   }
 
   /** One gRPC message of several frames, without copying them. */
   public static Buffer batch(List<byte[]> frames) {
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(frames.toArray(new byte[0][])));
+    return NettyBuffers.wrap(Unpooled.wrappedBuffer(frames.toArray(new byte[0][])));
   }
 
   /**

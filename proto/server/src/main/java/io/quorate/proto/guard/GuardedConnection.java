@@ -12,11 +12,11 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -83,7 +83,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   }
 
   public static GuardedConnection of(HttpConnection connection) {
-    return ((ConnectionBase) connection).channel().attr(KEY).get();
+    return NettyChannels.of(connection).attr(KEY).get();
   }
 
   /** The size of a request's URI and headers in memory. */

@@ -6,16 +6,14 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,7 +83,7 @@ public final class PortGuard {
     return server
         .connectionHandler(
             connection -> {
-              if (attach((ConnectionBase) connection)) {
+              if (attach(connection)) {
                 connections.handle(connection);
               }
             })
@@ -95,7 +93,7 @@ public final class PortGuard {
         .compose(
             bound -> {
               // Netty activates a handler that another thread adds only later.
-              Channel listening = listeningChannel(bound);
+              Channel listening = NettyChannels.listening(bound);
               return Future.fromCompletionStage(
                       CompletableFuture.runAsync(
                           () -> guardAccepted(listening), listening.eventLoop()),
@@ -114,8 +112,8 @@ public final class PortGuard {
   }
 
   /** Returns whether the connection is still open. */
-  private boolean attach(ConnectionBase connection) {
-    Channel channel = connection.channel();
+  private boolean attach(HttpConnection connection) {
+    Channel channel = NettyChannels.of(connection);
     if (!channel.hasAttr(GuardedConnection.KEY)) {
       // It was accepted in the moment before the listening channel was guarded.
       GuardedConnection.install(channel, this::budget);
@@ -123,7 +121,7 @@ public final class PortGuard {
     return channel
         .attr(GuardedConnection.KEY)
         .get()
-        .established(connection.channelHandlerContext());
+        .established(NettyChannels.handlerContext(connection));
   }
 
   private AnonymousBudget budget(EventLoop loop) {
@@ -147,22 +145,5 @@ public final class PortGuard {
                 }
               });
     }
-  }
-
-  /**
-   * Vert.x reports a connection only after its TLS handshake, or else after its first request head.
-   */
-  private static Channel listeningChannel(HttpServer server) {
-    Object value = server;
-    try {
-      for (String name : List.of("tcpServer", "actualServer", "bindFuture")) {
-        Field field = value.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        value = field.get(value);
-      }
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Vert.x keeps its listening channel elsewhere", e);
-    }
-    return (Channel) ((Future<?>) value).result();
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.proto.link;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.time.AlignedTimer;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -10,7 +11,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -189,8 +189,7 @@ public final class LinkMonitor implements Relays {
     link.hasFailed = false;
     link.connection = connection;
     checked(link, null);
-    var unused =
-        ((ConnectionBase) connection).channel().closeFuture().addListener(done -> lost(link));
+    var unused = NettyChannels.of(connection).closeFuture().addListener(done -> lost(link));
     if (links.get(link.address) != link) {
       disconnect(link);
     }

@@ -2,9 +2,9 @@ package io.quorate.proto.rpc;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,9 +33,9 @@ public final class ConnectionKeepAlive {
 
   /** Installs the keepalive from a server's connection handler. Ignores HTTP/1 connections. */
   public static void install(HttpConnection connection, long idleTimeoutMs) {
-    if (connection instanceof ConnectionBase base
-        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler http2) {
-      ChannelHandlerContext context = base.channelHandlerContext();
+    Http2ConnectionHandler http2 = NettyChannels.http2(connection);
+    if (http2 != null) {
+      ChannelHandlerContext context = NettyChannels.handlerContext(connection);
       ConnectionKeepAlive keepAlive = new ConnectionKeepAlive(connection, http2);
       long intervalMs = Math.max(1, idleTimeoutMs / (MAX_UNACKNOWLEDGED + 1));
       var pings =

@@ -1,14 +1,11 @@
 package io.quorate.proto.rpc;
 
 import io.quorate.proto.grpc.GrpcTrailers;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.StreamResetException;
-import io.vertx.core.http.impl.Http2ServerRequest;
-import io.vertx.grpc.common.GrpcError;
 import io.vertx.grpc.common.GrpcWriteStream;
-import io.vertx.grpc.common.impl.Utils;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -80,25 +77,6 @@ public final class GrpcRequests {
   }
 
   /**
-   * Cancels a call when its connection closes, as if the caller had reset it. Vert.x does not
-   * notify a call whose request is complete, and then throws a NullPointerException at its
-   * response.
-   */
-  public static void cancelOnDisconnect(HttpServerRequest request) {
-    if (request instanceof Http2ServerRequest stream) {
-      request
-          .response()
-          .closeHandler(
-              closed -> {
-                if (!stream.response().ended()) {
-                  stream.handleException(
-                      new StreamResetException(GrpcError.CANCELLED.http2ResetCode));
-                }
-              });
-    }
-  }
-
-  /**
    * Ends a call with a status and no message.
    *
    * @param code for the trailer {@code quorate-code}
@@ -108,7 +86,7 @@ public final class GrpcRequests {
         .response()
         .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE)
         .putHeader(STATUS, Integer.toString(status))
-        .putHeader(GrpcTrailers.MESSAGE, Utils.utf8PercentEncode(detail))
+        .putHeader(GrpcTrailers.MESSAGE, VertxGrpc.percentEncode(detail))
         .putHeader(GrpcTrailers.CODE, code)
         .end();
   }

@@ -1,10 +1,9 @@
 package io.quorate.proto.rpc;
 
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Coalesces the flushes of all calls on one HTTP/2 connection into one system call.
@@ -20,17 +19,11 @@ public final class SharedFlush {
 
   private SharedFlush() {}
 
-  /** Whether the connection uses HTTP/2. */
-  public static boolean isHttp2(HttpConnection connection) {
-    return connection instanceof ConnectionBase base
-        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler;
-  }
-
   /** Installs this from a server's connection handler. Ignores HTTP/1, which does not multiplex. */
   public static void install(HttpConnection connection) {
-    if (isHttp2(connection) && connection instanceof ConnectionBase base) {
+    if (NettyChannels.isHttp2(connection)) {
       // Between the HTTP/2 handler and TLS, so that TLS also writes larger records.
-      ChannelHandlerContext http2 = base.channelHandlerContext();
+      ChannelHandlerContext http2 = NettyChannels.handlerContext(connection);
       http2
           .pipeline()
           .addBefore(http2.name(), null, new FlushConsolidationHandler(MOST_PUT_OFF, true));

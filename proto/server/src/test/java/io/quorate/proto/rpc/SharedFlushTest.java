@@ -3,16 +3,17 @@ package io.quorate.proto.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,9 +39,10 @@ class SharedFlushTest {
             .connectionHandler(SharedFlush::install)
             .requestHandler(
                 request -> {
-                  ConnectionBase connection = (ConnectionBase) request.connection();
+                  HttpConnection connection = request.connection();
                   boolean shared =
-                      connection.channel().pipeline().get(FlushConsolidationHandler.class) != null;
+                      NettyChannels.of(connection).pipeline().get(FlushConsolidationHandler.class)
+                          != null;
                   request.response().end(Boolean.toString(shared));
                 });
     int port = await(server.listen(0, "127.0.0.1")).actualPort();

@@ -12,6 +12,7 @@ import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.quorate.storage.cluster.rpc.NotLeaderException;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Future;
@@ -20,10 +21,8 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
-import io.vertx.grpc.client.impl.GrpcClientImpl;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -58,9 +57,7 @@ public final class PeerClient {
   public PeerClient(
       Vertx vertx, HttpClient http, String secret, Supplier<String> clusterId, String caller) {
     // Only this constructor takes both options and an HTTP client.
-    this.client =
-        new GrpcClientImpl(
-            vertx, new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES), http, true) {};
+    this.client = VertxGrpc.client(vertx, MAX_MESSAGE_BYTES, http);
     this.caller = caller;
     this.secret = secret;
     this.clusterId = clusterId;

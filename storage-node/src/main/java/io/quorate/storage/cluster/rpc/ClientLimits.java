@@ -1,7 +1,7 @@
 package io.quorate.storage.cluster.rpc;
 
-import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.tls.ClusterCertificate;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpConnection;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +31,7 @@ final class ClientLimits {
       connection.close();
       return;
     }
-    if (SharedFlush.isHttp2(connection)) {
+    if (NettyChannels.isHttp2(connection)) {
       Http2Settings settings =
           new Http2Settings(connection.settings()).setMaxConcurrentStreams(MAX_CALLS);
       connection

@@ -2,6 +2,7 @@ package io.quorate.storage.cluster.rpc;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
+import io.quorate.proto.vertx.VertxContexts;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
@@ -113,11 +114,11 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
   }
 
   public void reply(R response) {
-    context.emit(ignored -> respond(response));
+    VertxContexts.emit(context, () -> respond(response));
   }
 
   @Override
   public void fail(GrpcFailure failure) {
-    context.emit(ignored -> super.fail(failure));
+    VertxContexts.emit(context, () -> super.fail(failure));
   }
 }

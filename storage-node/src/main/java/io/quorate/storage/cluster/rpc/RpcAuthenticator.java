@@ -5,6 +5,7 @@ import io.quorate.proto.grpc.ConnectionProbe;
 import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.tls.ClusterCertificate;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
@@ -38,7 +39,7 @@ record RpcAuthenticator(
   @Override
   public void handle(HttpServerRequest request) {
     GuardedConnection guard = GuardedConnection.of(request.connection());
-    GrpcRequests.cancelOnDisconnect(request);
+    VertxGrpc.cancelOnDisconnect(request);
     if (!GrpcRequests.isCall(request)
         || !MEDIA_TYPES.contains(request.getHeader(HttpHeaders.CONTENT_TYPE))) {
       request.response().setStatusCode(415).end();

@@ -6,6 +6,7 @@ import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.proto.vertx.NettyChannels;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.DeploymentOptions;
@@ -18,7 +19,6 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.grpc.server.GrpcProtocol;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
@@ -136,8 +136,8 @@ public final class RpcServer {
 
   /** Netty would copy each HTTP/2 frame that takes more than one read. */
   private static void joinWithoutCopies(HttpConnection connection) {
-    if (connection instanceof ConnectionBase base
-        && base.channelHandlerContext().handler() instanceof ByteToMessageDecoder decoder) {
+    if (NettyChannels.handlerContext(connection).handler()
+        instanceof ByteToMessageDecoder decoder) {
       decoder.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
     }
   }

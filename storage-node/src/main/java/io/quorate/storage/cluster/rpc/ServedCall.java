@@ -1,9 +1,9 @@
 package io.quorate.storage.cluster.rpc;
 
 import io.quorate.proto.error.ErrorCode;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.concurrent.TimeUnit;
 
@@ -20,7 +20,7 @@ public abstract class ServedCall<Q, R> {
   /** A response that waits for its client counts as sent after this long. */
   private static final long STALLED_SECONDS = 75;
 
-  protected final ContextInternal context = (ContextInternal) Vertx.currentContext();
+  protected final Context context = Vertx.currentContext();
   protected final GrpcServerRequest<Q, R> grpc;
 
   /** Cancelled when the call ends; -1 for none. */

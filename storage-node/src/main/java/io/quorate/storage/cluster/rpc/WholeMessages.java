@@ -2,11 +2,10 @@ package io.quorate.storage.cluster.rpc;
 
 import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
 
+import io.quorate.proto.vertx.ForwardingRequest;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ final class WholeMessages implements Handler<Buffer> {
 
   /** Wraps a request so that its handler receives whole messages. */
   static HttpServerRequest of(HttpServerRequest request, long maxMessageBytes) {
-    return new HttpServerRequestWrapper((HttpServerRequestInternal) request) {
+    return new ForwardingRequest(request) {
       @Override
       public HttpServerRequest handler(@Nullable Handler<Buffer> next) {
         return super.handler(next == null ? null : new WholeMessages(maxMessageBytes, next));

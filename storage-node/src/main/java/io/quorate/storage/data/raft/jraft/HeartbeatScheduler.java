@@ -7,9 +7,9 @@ import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.alipay.sofa.jraft.util.Utils;
 import io.quorate.proto.time.AlignedTimer;
+import io.quorate.proto.vertx.VertxContexts;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -42,12 +42,13 @@ final class HeartbeatScheduler implements Scheduler {
 
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+    Context context = Vertx.currentContext();
     if (Math.abs(unit.toMillis(delay) - intervalMs) > SLACK_MS
         || !Context.isOnEventLoopThread()
-        || !(Vertx.currentContext() instanceof ContextInternal context)) {
+        || context == null) {
       return jraft.schedule(task, delay, unit);
     }
-    return new AlignedTimeout(context.nettyEventLoop(), task, unit.toNanos(delay)).timer;
+    return new AlignedTimeout(VertxContexts.eventLoop(context), task, unit.toNanos(delay)).timer;
   }
 
   /** Confined to its event loop. */

@@ -7,10 +7,10 @@ import io.quorate.internal.v1.RaftHello;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.tls.ClusterCertificate;
+import io.quorate.proto.vertx.VertxContexts;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServer;
@@ -174,7 +174,7 @@ public final class RaftTransport implements AutoCloseable {
     return links.computeIfAbsent(
         nodeId,
         peer -> {
-          Context context = ((VertxInternal) options.vertx()).createEventLoopContext();
+          Context context = VertxContexts.create(options.vertx());
           PeerLink link =
               new PeerLink(peer, options, client, context, listener, this::closeDuplicates);
           if (closed) {

@@ -3,6 +3,7 @@ package io.quorate.storage.data.raft.transport;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.grpc.ProbedClient;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
@@ -11,8 +12,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
-import io.vertx.grpc.client.impl.GrpcClientImpl;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -86,10 +85,7 @@ public record RaftTransportOptions(
 
   GrpcClient newClient() {
     // Only this constructor takes both options and an HTTP client.
-    return new GrpcClientImpl(
-        vertx,
-        new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES),
-        new ProbedClient(vertx, http, NodeConnections.PING_INTERVAL_MS),
-        true) {};
+    return VertxGrpc.client(
+        vertx, MAX_MESSAGE_BYTES, new ProbedClient(vertx, http, NodeConnections.PING_INTERVAL_MS));
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.proto.grpc;
+package io.quorate.proto.vertx;
 
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * that connection is still opening, Vert.x 5.0 throws when it closes its pool. Neither the client
  * nor Vert.x then ever finishes closing. Thread-safe.
  */
-final class PoolCloser implements Closeable {
+public final class PoolCloser implements Closeable {
   private static final Logger log = LoggerFactory.getLogger(PoolCloser.class);
 
   private final HttpClientInternal pool;
@@ -29,7 +29,7 @@ final class PoolCloser implements Closeable {
   }
 
   /** Takes over a client that the current thread has just created. */
-  static PoolCloser of(HttpClient client) {
+  public static PoolCloser of(HttpClient client) {
     HttpClientInternal pool = ((CleanableHttpClient) client).delegate;
     ContextInternal context = pool.vertx().getContext();
     CloseFuture owner = context == null ? pool.vertx().closeFuture() : context.closeFuture();
@@ -44,7 +44,7 @@ final class PoolCloser implements Closeable {
     shutdown(0, TimeUnit.SECONDS).onComplete(completion);
   }
 
-  Future<Void> shutdown(long timeout, TimeUnit unit) {
+  public Future<Void> shutdown(long timeout, TimeUnit unit) {
     return pool.netClient().shutdown(timeout, unit).andThen(closed -> closePool());
   }
 
