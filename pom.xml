@@ -46,21 +46,21 @@
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Network. Vert.x 5.0.10 as a base (later lines lack modules); core and gRPC have versions of their own. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <vertx.version>5.0.10</vertx.version>
     <!-- 5.0.12 fixes CVE-2026-6860. -->
     <vertx-core.version>5.0.12</vertx-core.version>
     <!-- Runs on protobuf 3.25; its health, reflection and transcoding modules do not. -->
     <vertx-grpc.version>5.0.7</vertx-grpc.version>
     <!-- JRaft's generated classes fail on protobuf 4. -->
-    <protobuf.version>3.25.8</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version>
 
     <!-- Consensus and storage. -->
     <jraft.version>1.4.1</jraft.version>
-    <bolt.version>1.6.7</bolt.version>
-    <disruptor.version>3.3.7</disruptor.version>
-    <jctools.version>2.1.1</jctools.version>
-    <dropwizard-metrics.version>4.0.2</dropwizard-metrics.version>
+    <bolt.version>1.6.12</bolt.version>
+    <disruptor.version>3.3.11</disruptor.version>
+    <jctools.version>2.1.2</jctools.version>
+    <dropwizard-metrics.version>4.0.7</dropwizard-metrics.version>
     <jna.version>5.14.0</jna.version>
     <asm.version>6.0</asm.version>
     <jsr305.version>3.0.2</jsr305.version>
@@ -75,7 +75,7 @@
     <lz4.version>1.11.4</lz4.version>
 
     <!-- The rest of the runtime. -->
-    <jackson.version>2.18.12</jackson.version>
+    <jackson.version>2.18.13</jackson.version>
     <!-- Protobuf-util and Playwright ask for different ones. -->
     <gson.version>2.13.2</gson.version>
     <snakeyaml.version>2.4</snakeyaml.version>
@@ -86,7 +86,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <caffeine.version>3.3.1</caffeine.version>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.59.16</aws-sdk.version>
     <!-- The newest that runs on protobuf 3. -->
     <tink.version>1.14.1</tink.version>
     <password4j.version>1.8.4</password4j.version>
@@ -94,7 +94,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
     <!-- Only client/spring uses these. A BOM of Spring would be downloaded by every build, also that of ./quorate. -->
     <spring-boot.version>3.4.5</spring-boot.version>
@@ -107,11 +107,11 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- An S3 server; it runs in a process of its own, and has other versions of what we use. -->
     <s3proxy.jar>${maven.multiModuleProjectDirectory}/storage-node/${target.dir}/s3proxy.jar</s3proxy.jar>
-    <junit.version>5.14.1</junit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <junit.version>5.14.5</junit.version>
+    <assertj.version>3.27.7</assertj.version>
     <!-- As AssertJ asks for. -->
-    <bytebuddy.version>1.17.7</bytebuddy.version>
-    <archunit.version>1.4.1</archunit.version>
+    <bytebuddy.version>1.18.3</bytebuddy.version>
+    <archunit.version>1.4.2</archunit.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>
     <playwright.version>1.58.0</playwright.version>
