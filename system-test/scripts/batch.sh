@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # common.sh sets "build" and "deadline".
-# Runs a list of tests for system-test/suite and system-test/long. Each test has a JVM of its own, and runs to its end or its deadline.
+# Runs a list of tests for system-test/suite and system-test/certify. Each test has a JVM of its own, and runs to its end or its deadline.
 
 junit=system-test/scripts/junit
 logs=system-test/target/batch-logs
@@ -10,10 +10,20 @@ classes_of() { sed -E 's#/src/test/java/# #; s#\.java$##' | awk '{ gsub("/", "."
 # Prints the test sources that have a line which matches $1.
 sources_with() { test_sources | xargs grep -rlE --include='*.java' "$1" | LC_ALL=C sort; }
 
+# Succeeds for a class that measures.
+needs_idle_machine() { [[ $1 = *.OperationCostIT ]]; }
+
+# Prints the lowest number that no running job has.
+free_job() {
+  local job=1
+  while [ -n "${pids[job]:-}" ]; do job=$((job + 1)); done
+  echo $job
+}
+
 # Usage: start_test MODULE TEST MINUTES [OPTION]...
 start_test() {
-  local job=1 own=()
-  while [ -n "${pids[job]:-}" ]; do job=$((job + 1)); done
+  local job own=()
+  job=$(free_job)
   # Different tests give their clusters the same name.
   if ((jobs > 1)); then own+=("-Dclusters.directory=$PWD/system-test/target/clusters/job$job"); fi
   if [ "$build" = target ]; then own+=(--built); fi
@@ -39,13 +49,14 @@ report() {
   fi
 }
 
-# Waits until at most $1 tests run. It polls, because "wait -n" can miss a process that has already ended.
+# Waits until at most $1 tests run, and calls the function $2 for each job that ends.
+# It polls, because "wait -n" can miss a process that has already ended.
 await_at_most() {
   local job
   while ((${#pids[@]} > $1)); do
     sleep 0.2
     for job in "${!pids[@]}"; do
-      kill -0 "${pids[job]}" 2>/dev/null || { report "$job"; unset 'pids[job]'; }
+      kill -0 "${pids[job]}" 2>/dev/null || { "$2" "$job"; unset 'pids[job]'; }
     done
   done
 }
@@ -58,13 +69,12 @@ run_batch() {
   trap 'exit 130' INT
   while read -r module test; do
     others=$((jobs - 1))
-    # It measures, so it needs an idle machine.
-    if [[ $test = *.OperationCostIT ]]; then others=0; fi
-    await_at_most $others
+    if needs_idle_machine "$test"; then others=0; fi
+    await_at_most $others report
     start_test "$module" "$test" "${deadline:-$(($2 * jobs))}" "${@:3}"
-    await_at_most $others
+    await_at_most $others report
   done
-  await_at_most 0
+  await_at_most 0 report
   [ ${#skipped[@]} = 0 ] || echo "These have skipped tests: ${skipped[*]}"
   [ ${#failed[@]} = 0 ] || { echo "These tests failed: ${failed[*]}" >&2; return 1; }
   ((passed > 0)) || { echo "Nothing was checked, because all tests were skipped." >&2; return 1; }
@@ -72,4 +82,4 @@ run_batch() {
 }
 
 # Prints the options that give the randomized tests the seed $1.
-seed_options() { printf -- "-D%s.seed=$1\n" access damage etcd fault increments lock members planted raft recovery; }
+seed_options() { printf -- "-D%s.seed=$1\n" access crash damage etcd fault increments isolation lock members planted raft recovery twin; }

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts find every slow and long test, and report success only for tests that passed. */
+/** The scripts find every slow test, and report success only for tests that passed. */
 final class SuitesTest {
   /** Takes the place of {@code scripts/junit}. The name of the test chooses the result. */
   private static final String FAKE_JUNIT =
@@ -47,15 +47,6 @@ final class SuitesTest {
     assertThat(listed)
         .isEqualTo(run("sources_with '^ *@SlowTest' | classes_of | cut -d' ' -f2").orFail().out())
         .contains(".MembershipTest\n");
-  }
-
-  @Test
-  void eachLongTestIsListed() throws Exception {
-    String marked = run("grep -rh --include='*.java' '^ *@LongTest' $(test_sources)").out();
-
-    assertThat(run("system-test/long --list").orFail().out().lines())
-        .hasSize((int) marked.lines().count())
-        .isNotEmpty();
   }
 
   @Test

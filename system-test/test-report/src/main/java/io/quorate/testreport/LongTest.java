@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A class or a method that takes too long for any Maven build. {@code system-test/long} runs these
- * tests, and reads this annotation in the sources.
+ * A class or a method that takes too long for any Maven build. {@code system-test/certify} runs
+ * these tests, and {@code system-test/one} runs one of them.
  */
 @Tag("long")
 @Target({ElementType.TYPE, ElementType.METHOD})

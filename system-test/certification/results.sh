@@ -1,0 +1,132 @@
+# shellcheck shell=bash disable=SC2154 # system-test/certify sets the options.
+# Runs the checks of system-test/certify, and keeps their results. A check is a line with a name, tags and a command.
+#
+# results.txt only grows. A line has a commit, a check, a result and the seconds. An attempt first appends the result "started", so one
+# that is killed leaves a trace.
+
+skips=system-test/certification/skips.txt
+work=$PWD/system-test/target
+
+short_commit() { git rev-parse --quiet --verify "$1^{commit}" | cut -c1-9; }
+
+# Usage: select_checks FILE I/N [NAME]...
+select_checks() {
+  local name pattern=.
+  for name in "${@:3}"; do
+    awk -v name="$name" 'index("," $1 "," $2 ",", "," name ",") { found = 1 } END { exit !found }' "$1" ||
+      reject "no check has the name or tag $name"
+  done
+  if (($# > 2)); then pattern=$(shift 2 && IFS='|' && echo ",($*),"); fi
+  awk -v pattern="$pattern" -v part="${2%/*}" -v parts="${2#*/}" '("," $1 "," $2 ",") ~ pattern && selected++ % parts == part - 1' "$1" |
+    grep . || reject "shard $2 has no checks"
+}
+
+# Prints the result that counts for check $1, and its commit. A result of this commit overrides those of accepted ones.
+result_of() {
+  local others=${accepted[*]}
+  [ "$1" != first-tier ] || others=''
+  touch "$results/results.txt"
+  awk -v name="$1" -v commit="$commit" -v others=" $others " '
+    $2 != name || $3 == "started" { next }
+    $1 "" == commit { own = $3 " " $1 }
+    # A later failure on any commit outweighs a pass.
+    $3 != "passed" { earlier = "" }
+    $3 == "passed" && index(others, " " $1 " ") { earlier = $3 " " $1 }
+    END { print own ? own : earlier ? earlier : "pending" }' "$results/results.txt"
+}
+
+# Prints what the log $1 of Maven, JUnit or pytest reports as skipped, except what may be.
+unexplained_skips() {
+  awk '
+    FILENAME == ARGV[1] { if (/^[^#]/) allowed[$1 ":"] = 1; next }
+    is_list && /^  / { if (!($1 in allowed)) print; next }
+    { is_list = /These tests were skipped/ }
+    /^\[ +[1-9][0-9]* (tests|containers) (skipped|aborted)|[0-9] skipped.* in [0-9.]+s/' "$skips" "$1"
+}
+
+# Usage: start_check NAME COMMAND...
+start_check() {
+  local job command=("$supervise" "$deadline" "${@:2}")
+  job=$(free_job)
+  if [ "$2" = junit ]; then
+    command=("$junit" --deadline "$deadline" "${@:3}" --built "${junit_options[@]}" "-Dclusters.directory=$(clusters_of "$1")")
+  elif [[ $2 = system-test/* ]]; then
+    command=("${@:2}" --deadline "$deadline") # It supervises itself.
+  fi
+  echo "$commit $1 started 0" >>"$results/results.txt"
+  files[job]=$logs/$1.$(grep -cxF "$commit $1 started 0" "$results/results.txt").log
+  echo "$1: running, log: ${files[job]}"
+  spawn "${command[@]}" >"${files[job]}" 2>&1 6<&-
+  pids[job]=$! running[job]=$1 programs[job]=$2 began[job]=$SECONDS
+}
+
+clusters_of() { echo "$work/clusters/$1"; }
+
+# Copies the logs and histories of the failed check $1 to $2, because the next build deletes them.
+keep_evidence() {
+  local directory
+  if [ -d "$(clusters_of "$1")" ]; then keep_logs "$(clusters_of "$1")" "$2"; fi
+  for directory in "$work"/{faults,host-logs,failed-*}; do
+    if [ -d "$directory" ]; then mkdir -p "$2" && cp -r "$directory" "$2" || echo "$directory was copied only in part" >&2; fi
+  done
+}
+
+# Records the result of job $1, which has ended.
+record_result() {
+  local name=${running[$1]} log=${files[$1]} took=$((SECONDS - began[$1])) result=passed
+  if ! wait "${pids[$1]}"; then
+    result=failed
+  elif unexplained_skips "$log" | grep .; then
+    result=skipped
+  elif [ "${programs[$1]}" = junit ] && ! grep -qE '^\[ +[1-9][0-9]* tests successful' "$log"; then
+    result=failed # Its JVM has exited before JUnit's summary.
+  fi
+  if [ $result = passed ] && ! is_unchanged; then
+    echo "$name does not count, because the checkout or its jars have changed; see git status" >&2
+    exit 1
+  fi
+  echo "$commit $name $result $took" >>"$results/results.txt"
+  echo "$name: $result after $took s"
+  if [ $result = failed ]; then keep_evidence "$name" "${log%.log}"; else remove_tree "$(clusters_of "$name")"; fi
+}
+
+# Runs the checks on standard input that have no result yet, or with "retry" all that have not passed.
+run_checks() {
+  local pids=() running=() programs=() files=() began=() words others
+  trap 'exit 130' INT
+  while read -ra words; do
+    case $(result_of "${words[0]}") in
+      passed*) continue ;;
+      failed*) [ -n "$retry" ] || continue ;;
+    esac
+    others=0
+    if [ "${words[2]}" = junit ] && ! needs_idle_machine "${words[4]}"; then others=$((jobs - 1)); fi
+    await_at_most $others record_result
+    if [ -n "$minutes" ] && ((SECONDS >= minutes * 60)); then break; fi
+    start_check "${words[0]}" "${words[@]:2}"
+    await_at_most $others record_result
+  done
+  await_at_most 0 record_result
+}
+
+# Prints the results of the checks on standard input, of $1 in all, and every attempt that did not pass. Fails unless all have passed.
+summarize() {
+  local name lines
+  lines=$(while read -r name _; do echo "$name $(result_of "$name")"; done)
+  echo
+  awk '
+    { result = $2 ($3 != "" ? " on " $3 : ""); count[result]++; if ($2 != "passed") names[result] = names[result] " " $1 }
+    END { for (result in count) print count[result], result (result in names ? ":" names[result] : "") }' <<<"$lines" | sort -k2
+  awk '
+    { open[$2 " on " $1] += $3 == "started" ? 1 : -1 }
+    $3 ~ /failed|skipped/ { print "attempt " $3 ": " $2 " on " $1 }
+    END { for (attempt in open) if (open[attempt] > 0) print "attempt not finished: " attempt }' "$results/results.txt"
+  if grep -qv ' passed ' <<<"$lines"; then
+    echo "Commit $commit is not certified."
+    return 1
+  elif (($(wc -l <<<"$lines") < $1)); then
+    echo "The selected checks have passed. A certification needs all $1."
+  else
+    echo "Commit $commit is certified."
+  fi
+}
