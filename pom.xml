@@ -13,7 +13,7 @@
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>A multi-tenant, strongly consistent key-value store</description>
@@ -96,7 +96,7 @@
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <!-- Only client/spring uses these. A BOM of Spring would be downloaded by every build, also that of ./quorate. -->
+    <!-- Only client/spring uses these, and applications bring their own. A BOM of Spring would be downloaded by every build, also that of ./quorate. -->
     <spring-boot.version>3.4.5</spring-boot.version>
     <spring-boot-health.version>4.0.0</spring-boot-health.version>
     <spring-cloud-context.version>4.2.1</spring-cloud-context.version>
@@ -155,7 +155,7 @@
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
     <!-- Flags that only newer JDKs know: see the profile jdk-newer. -->
     <jvm.newer />
-    <!-- Tests with these tags do not run. The profile "full" adds the slow ones, and system-test/long runs the long ones. -->
+    <!-- Tests with these tags do not run. The profile "full" adds the slow ones, and system-test/certify runs the long ones. -->
     <it.excluded>slow,long</it.excluded>
     <!-- Optional steps are bound to the phase "none", with which Maven does not even download their plugins. -->
     <packages.phase>none</packages.phase>
@@ -864,6 +864,25 @@
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>${cyclonedx.version}</version>
+          <executions>
+            <execution>
+              <id>sbom</id>
+              <phase>${packages.phase}</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+              <configuration>
+                <projectType>application</projectType>
+                <outputDirectory>${project.build.directory}/dist</outputDirectory>
+                <outputName>sbom</outputName>
+                <outputFormat>json</outputFormat>
+                <includeProvidedScope>false</includeProvidedScope>
+                <includeTestScope>false</includeTestScope>
+                <!-- The same sources give the same bytes. -->
+                <includeBomSerialNumber>false</includeBomSerialNumber>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
 
   <artifactId>quorate-deploy</artifactId>
@@ -90,25 +90,6 @@
         <!-- target/dist/sbom.json: what is in lib, with versions, licences and digests (CycloneDX). -->
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>${packages.phase}</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <projectType>application</projectType>
-              <outputDirectory>${project.build.directory}/dist</outputDirectory>
-              <outputName>sbom</outputName>
-              <outputFormat>json</outputFormat>
-              <includeProvidedScope>false</includeProvidedScope>
-              <includeTestScope>false</includeTestScope>
-              <!-- The same sources give the same bytes. -->
-              <includeBomSerialNumber>false</includeBomSerialNumber>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

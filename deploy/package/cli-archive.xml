@@ -41,5 +41,8 @@
     <file>
       <source>${project.build.directory}/dist/THIRD-PARTY.txt</source>
     </file>
+    <file>
+      <source>${project.basedir}/../cli/target/dist/sbom.json</source>
+    </file>
   </files>
 </assembly>
