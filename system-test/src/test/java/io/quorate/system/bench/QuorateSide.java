@@ -33,6 +33,7 @@ public final class QuorateSide implements Side {
   private final Optional<URI> etcdUrl;
   private final QuorateClient client;
   private final RenewedToken credentials;
+  private List<String> groupsOfShards = List.of();
 
   public QuorateSide(DevCluster cluster) throws IOException {
     this.cluster = cluster;
@@ -127,10 +128,14 @@ public final class QuorateSide implements Side {
     };
   }
 
+  /** Reads them once, because the password hash of a sign-in would count as a cost of the load. */
   private List<String> groupsOfShards() {
-    try (Moves staff = new Moves(cluster.client("system"))) {
-      return staff.owners("default");
+    if (groupsOfShards.isEmpty()) {
+      try (Moves staff = new Moves(cluster.client("system"))) {
+        groupsOfShards = staff.owners("default");
+      }
     }
+    return groupsOfShards;
   }
 
   @Override
