@@ -40,11 +40,11 @@ final class LeaderZonesCommand extends ResultCommand {
     if (clear || !zones.isEmpty()) {
       admin.call(new SetLeaderZones(zones));
     }
-    print(admin.call(new GetLeaderZones()), LeaderZonesCommand::text);
+    print(admin.call(new GetLeaderZones()), this::text);
     return ExitCode.OK;
   }
 
-  private static String text(LeaderZones status) {
+  private String text(LeaderZones status) {
     List<String> lines = new ArrayList<>();
     lines.add(
         status.zones().isEmpty()
@@ -52,11 +52,16 @@ final class LeaderZonesCommand extends ResultCommand {
             : "Leaders should be in zone " + String.join(", or else in ", status.zones()) + ".");
     for (ZoneInfo zone : status.placement()) {
       lines.add(
-          "Zone %s (%s) now leads %s."
+          "Zone %s (%s) currently leads %s."
               .formatted(
                   zone.zone(),
                   String.join(", ", zone.nodes()),
                   zone.leads().isEmpty() ? "no group" : String.join(", ", zone.leads())));
+    }
+    if (clear) {
+      lines.add("Leaders spread again after they have led for five minutes.");
+    } else if (!zones.isEmpty()) {
+      lines.add("Leaders move in the background. Run quorate cluster leader-zones to follow them.");
     }
     return String.join("\n", lines);
   }
