@@ -1,8 +1,10 @@
 package io.quorate.system.bench;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.ZoneRequests.SetLeaderZones;
 import io.quorate.system.bench.etcd.EtcdPeer;
 import io.quorate.system.harness.AdminApi;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.net.Link;
 import io.quorate.system.harness.net.Network;
 import io.quorate.system.harness.net.NetworkedCluster;
@@ -26,6 +28,7 @@ import java.util.Set;
 final class ZonedCluster implements AutoCloseable {
   static final List<String> GROUPS = List.of("g1", "g2", "g3");
   static final int SHARDS = 16;
+
   private static final String GATEWAY = "gw1";
 
   /** A leader's estimate of its links takes up to four seconds to follow a longer delay. */
@@ -87,7 +90,20 @@ final class ZonedCluster implements AutoCloseable {
     Thread.sleep(tripMs == 0 ? 0 : ADAPTATION_MS);
   }
 
-  /** Makes n1 lead all groups. A call does not keep the cluster from spreading them later. */
+  /**
+   * Without this, the cluster spreads the leaders after five minutes, also within a measurement.
+   */
+  void preferFirstZone() throws InterruptedException {
+    AdminApi admin = cluster.admin(GATEWAY);
+    Await.untilTrue(
+        "all nodes have reported their zones",
+        () ->
+            admin.get("/admin/v1/leader-zones").path("placement").size()
+                == cluster.nodeIds().size());
+    staff.admin().call(new SetLeaderZones(List.of("zone-n1")));
+  }
+
+  /** Makes n1 lead all groups. */
   void gatherLeaders() throws IOException, InterruptedException {
     cluster.admin(GATEWAY).makeLeaderOfAllGroups("n1");
   }

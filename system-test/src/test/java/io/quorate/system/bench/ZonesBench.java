@@ -8,6 +8,7 @@ import io.quorate.system.harness.net.Network;
 import io.quorate.system.harness.net.NetworkedCluster;
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,6 +77,10 @@ final class ZonesBench extends Benchmark {
     }
     try (NetworkedCluster servers = NetworkedCluster.start("zones", options(), Network::useCubic);
         ZonedCluster cluster = new ZonedCluster(servers)) {
+      // An older commit may not know leader zones.
+      if (commit == null) {
+        cluster.preferFirstZone();
+      }
       if (needsEtcd()) {
         compare(cluster);
       }
@@ -98,6 +103,9 @@ final class ZonesBench extends Benchmark {
       // The optimizing compiler would still be busy at the end of such a run.
       options = options.withFastStart();
     }
+    Map<String, String> node = new HashMap<>(options.nodeEnvironment());
+    node.put("QUORATE_NODE_ZONE", "zone-{id}");
+    options = options.withEnvironments(node, options.gatewayEnvironment());
     return commit == null ? options : options.ofCommit(commit);
   }
 
