@@ -234,7 +234,8 @@ class ClusterMembersTest {
         .contains("quorate cluster drain n5");
     assertSucceeds(replace(operator.group("g1"), "n5", old));
     remove("n5");
-    assertThat(nodes()).doesNotContain("n5");
+    // Watchers get a change of the catalog after its response.
+    TestCluster.eventually(20_000, "its removal", () -> assertThat(nodes()).doesNotContain("n5"));
   }
 
   /** The others were configured before it joined, and it without them. */

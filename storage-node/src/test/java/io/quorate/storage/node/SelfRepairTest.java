@@ -74,7 +74,11 @@ class SelfRepairTest {
 
   @Test
   void aScrubFindsDamageThatNoReadHasMet() {
-    write("value for a scrub");
+    // The neighbours keep the value out of the leaf with the group's own rows, which timers read.
+    for (int i = 10; i <= 50; i++) {
+      put(cluster, catalog, "{scrub}/" + i, i == 30 ? "value for a scrub" : "neighbour");
+    }
+    awaitAgreement();
     long joinedEpoch = group().getJoinedOrDefault("n2", 0);
     flip("n2", ".mapdb", "value for a scrub");
 
