@@ -13,21 +13,17 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.NodeConfigFile;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -76,10 +72,9 @@ public final class TestCluster implements AutoCloseable {
             + ", default_shards: 16, admin_password_hash: \""
             + PASSWORD_HASH
             + "\"}";
-    List<Integer> free = freePorts(2 * nodes);
     for (int i = 0; i < nodes; i++) {
-      ports.put("n" + (i + 1), free.get(2 * i));
-      metricsPorts.put("n" + (i + 1), free.get(2 * i + 1));
+      ports.put("n" + (i + 1), ReservedPort.next());
+      metricsPorts.put("n" + (i + 1), ReservedPort.next());
     }
     try {
       Files.createDirectories(directory.resolve("backups"));
@@ -139,10 +134,9 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts a new node that knows one other and a token. */
   public void join(String nodeId, String token) {
-    List<Integer> free = freePorts(2);
     String known = addressOf(ports.firstKey());
-    ports.put(nodeId, free.get(0));
-    metricsPorts.put(nodeId, free.get(1));
+    ports.put(nodeId, ReservedPort.next());
+    metricsPorts.put(nodeId, ReservedPort.next());
     try {
       Files.writeString(directory.resolve("token"), token);
     } catch (IOException e) {
@@ -206,7 +200,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** The node listens elsewhere from its next start on; the others are configured as before. */
   void move(String nodeId) {
-    ports.put(nodeId, freePorts(1).get(0));
+    ports.put(nodeId, ReservedPort.next());
   }
 
   public void stop(String nodeId) {
@@ -355,31 +349,6 @@ public final class TestCluster implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
-    }
-  }
-
-  /**
-   * Below the range that outgoing connections use: one of those must not take the port of a node
-   * that is stopped for a while.
-   */
-  private static List<Integer> freePorts(int count) {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      while (sockets.size() < count) {
-        int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-        try {
-          sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-        } catch (BindException e) {
-          // The port is in use, so the loop tries another.
-        }
-      }
-      List<Integer> free = sockets.stream().map(ServerSocket::getLocalPort).toList();
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
-      return free;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }
