@@ -102,8 +102,7 @@ final class PlantedMistakesTest {
         found(Mistake.SWITCH_BEFORE_DRAIN, 100, Invariant.MOVES_KEEP_EVERYTHING),
         found(Mistake.MOVE_LOSES_LEASES, 100, Invariant.MOVES_KEEP_EVERYTHING),
         found(Mistake.MOVE_LOSES_REQUESTS, 100, Invariant.MOVES_KEEP_EVERYTHING),
-        // Scans use the handover's revision too, and find this mistake first in seed 6.
-        foundFrom(7, Mistake.WATCH_SKIPS_THE_SOURCE, 200, Invariant.WATCHES_TELL_THE_LOG),
+        found(Mistake.WATCH_SKIPS_THE_SOURCE, 200, Invariant.WATCHES_TELL_THE_LOG),
         found(Mistake.LOST_TIMER, 20, Invariant.EVERY_CALL_ENDS),
         found(Mistake.UNBOUNDED_QUEUE, 400, Invariant.QUEUES_ARE_BOUNDED),
         found(Mistake.GET_IGNORES_INTENTS, 50, Invariant.STRICTLY_SERIALIZABLE),
@@ -130,6 +129,11 @@ final class PlantedMistakesTest {
         Simulation.run(seed, mistake, home, null);
       } catch (InvariantViolation broken) {
         System.out.printf("%s: %s, with seed %d%n", mistake, broken.invariant(), seed);
+        if (mistake == Mistake.WATCH_SKIPS_THE_SOURCE
+            && broken.invariant() == Invariant.SCAN_IS_ONE_REVISION) {
+          // Scans use the handover's revision too, but the check of watches must find it itself.
+          continue;
+        }
         assertThat(by).as("%s", broken.getMessage()).contains(broken.invariant());
         // Without the mistake, this seed must break nothing.
         Simulation.run(seed, Mistake.NONE, mistake.isOfTransactions(), home, null);
