@@ -1,6 +1,7 @@
 package io.quorate.system.bench;
 
 import io.quorate.system.harness.ResultPage;
+import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,8 @@ final class EtcdBench extends Benchmark {
   @Override
   void measure() throws IOException, InterruptedException {
     List<ComparedLoad> loads = selection.of(named);
-    String other = "The other system is " + EtcdSide.version() + ".";
     Comparison comparison = new Comparison();
+    comparison.table().note("The other system is " + EtcdSide.version() + ".");
     try (Side etcd = new EtcdSide("compare-etcd")) {
       ColdStart coldEtcd = coldStart(etcd, loads);
       try (Side quorate =
@@ -56,12 +57,18 @@ final class EtcdBench extends Benchmark {
             page.publish("cold", cold.table(coldEtcd, turns.get(0)).text());
           }
         }
+        comparison.table().note(memory(quorate, etcd));
       }
     }
-    comparison.table().note(other);
     page.publish("etcd", comparison.table());
     List<String> behind = comparison.behind();
     System.out.println(behind.isEmpty() ? "No row is behind." : String.join("\n", behind));
+  }
+
+  private static String memory(Side quorate, Side etcd) throws IOException {
+    return ResultTable.cell(
+        "After the last load, the servers had %,.0f MiB of resident memory, and etcd's %,.0f MiB.",
+        quorate.residentMib(), etcd.residentMib());
   }
 
   private ColdStart coldStart(Side side, List<ComparedLoad> loads)

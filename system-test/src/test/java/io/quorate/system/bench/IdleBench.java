@@ -73,11 +73,11 @@ final class IdleBench extends Benchmark {
     }
     ExecutorService meters = Executors.newCachedThreadPool();
     try (Side then = start("idle-then", Map.of("QUORATE_LIB", olderJars))) {
-      Future<IdleUsage> ofThen = meters.submit(() -> fourthMinute(then.pids()));
+      Future<IdleUsage> ofThen = meters.submit(() -> fourthMinute(then));
       try (Side now = start("idle-now", Map.of())) {
-        Future<IdleUsage> ofNow = meters.submit(() -> fourthMinute(now.pids()));
+        Future<IdleUsage> ofNow = meters.submit(() -> fourthMinute(now));
         try (Side etcd = new EtcdSide("idle-etcd")) {
-          IdleUsage ofEtcd = fourthMinute(etcd.pids());
+          IdleUsage ofEtcd = fourthMinute(etcd);
           report(ofNow.get(), ofThen.get(), etcdName, ofEtcd);
         }
       }
@@ -96,17 +96,12 @@ final class IdleBench extends Benchmark {
     return new QuorateSide(cluster);
   }
 
-  private static IdleUsage fourthMinute(Map<String, Long> pids)
-      throws IOException, InterruptedException {
+  private static IdleUsage fourthMinute(Side side) throws IOException, InterruptedException {
     Thread.sleep(SETTLING.toMillis());
-    CpuMeter meter = new CpuMeter(pids);
+    CpuMeter meter = new CpuMeter(side.pids());
     Thread.sleep(WINDOW.toMillis());
     double micros = meter.usedMicros().values().stream().mapToLong(Long::longValue).sum();
-    double bytes = 0;
-    for (long pid : pids.values()) {
-      bytes += (double) ProcessUsage.residentBytes(pid);
-    }
-    return new IdleUsage(micros / WINDOW.toMillis(), bytes / (1 << 20));
+    return new IdleUsage(micros / WINDOW.toMillis(), side.residentMib());
   }
 
   private void report(IdleUsage now, IdleUsage then, String etcdName, IdleUsage etcd) {

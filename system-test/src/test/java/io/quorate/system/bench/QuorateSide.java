@@ -13,6 +13,7 @@ import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.bench.etcd.EtcdApi;
+import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.move.Moves;
 import io.quorate.system.workload.LoadSpec;
@@ -49,30 +50,28 @@ public final class QuorateSide implements Side {
       throws IOException, InterruptedException {
     int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
     DevCluster.Options options = new DevCluster.Options(groups, environment);
-    DevCluster cluster =
+    return balanced(
         DevCluster.start(
-            name, options, data -> {}, hasEtcdPort ? List.of("--etcd", "0") : List.of());
+            name, options, data -> {}, hasEtcdPort ? List.of("--etcd", "0") : List.of()));
+  }
+
+  public static QuorateSide start(String name, int groups)
+      throws IOException, InterruptedException {
+    return balanced(DevCluster.start(name, new DevCluster.Options(groups, Map.of())));
+  }
+
+  /** Otherwise the cluster moves leaders after five minutes, and a warm load gets a cold one. */
+  private static QuorateSide balanced(DevCluster cluster) throws IOException, InterruptedException {
     try {
-      balanceLeaders(cluster, groups);
+      AdminApi admin = cluster.admin();
+      admin.spreadLeaders(
+          admin.groups().stream().map(AdminApi.Group::groupId).sorted().toList(),
+          cluster.nodeIds());
       return new QuorateSide(cluster);
     } catch (Throwable failure) {
       cluster.close();
       throw failure;
     }
-  }
-
-  /** Otherwise the cluster does that after five minutes, and a warm load gets a cold leader. */
-  private static void balanceLeaders(DevCluster cluster, int groups)
-      throws IOException, InterruptedException {
-    List<String> nodes = cluster.nodeIds();
-    for (int i = 0; i <= groups; i++) {
-      cluster.admin().makeLeader(i < groups ? "g" + (i + 1) : "meta", nodes.get(i % nodes.size()));
-    }
-  }
-
-  public static QuorateSide start(String name, int groups)
-      throws IOException, InterruptedException {
-    return new QuorateSide(DevCluster.start(name, new DevCluster.Options(groups, Map.of())));
   }
 
   public DevCluster cluster() {

@@ -14,6 +14,15 @@ public interface Side extends AutoCloseable {
   /** Of all server processes, by name. */
   Map<String, Long> pids();
 
+  /** The resident memory of all server processes, including their mapped files. */
+  default double residentMib() throws IOException {
+    long bytes = 0;
+    for (long pid : pids().values()) {
+      bytes += ProcessUsage.residentBytes(pid);
+    }
+    return bytes / (double) (1 << 20);
+  }
+
   /** The address of its etcd API. */
   URI etcdUrl();
 

@@ -110,10 +110,7 @@ final class ZonedCluster implements AutoCloseable {
 
   /** Makes n1 lead the first of these groups, n2 the second, and n3 the third. */
   void spreadLeaders(List<String> groups) throws InterruptedException {
-    AdminApi admin = cluster.admin(GATEWAY);
-    for (int i = 0; i < groups.size(); i++) {
-      admin.makeLeader(groups.get(i), cluster.nodeIds().get(i));
-    }
+    cluster.admin(GATEWAY).spreadLeaders(groups, cluster.nodeIds());
   }
 
   /** Leaves the servers running. */

@@ -149,6 +149,14 @@ public final class AdminApi {
         });
   }
 
+  /** Makes the nodes, in turn, the leaders of the groups. */
+  public void spreadLeaders(List<String> groupIds, List<String> nodeIds)
+      throws InterruptedException {
+    for (int i = 0; i < groupIds.size(); i++) {
+      makeLeader(groupIds.get(i), nodeIds.get(i % nodeIds.size()));
+    }
+  }
+
   public void makeLeaderOfAllGroups(String nodeId) throws IOException, InterruptedException {
     for (Group group : groups()) {
       makeLeader(group.groupId(), nodeId);

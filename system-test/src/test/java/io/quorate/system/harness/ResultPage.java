@@ -56,9 +56,8 @@ public final class ResultPage {
     }
   }
 
-  /** The same for a table. The page keeps the rows that this run did not measure. */
+  /** The same for a table. It replaces all rows, so that the caption holds for each. */
   public void publish(String mark, ResultTable table) throws IOException {
-    String kept = isWritten ? table.rowsOnlyIn(new MarkedText(file, mark).present()) : "";
-    publish(mark, table.text(caption()) + kept);
+    publish(mark, table.text(caption()));
   }
 }

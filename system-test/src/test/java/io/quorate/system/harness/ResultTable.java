@@ -42,23 +42,4 @@ public final class ResultTable {
   public String text(String caption) {
     return caption + notes + "\n\n" + text();
   }
-
-  /** The rows of an earlier form of this table that this one lacks, each with its own date. */
-  String rowsOnlyIn(String earlier) {
-    int from = earlier.indexOf(head);
-    if (from < 0) {
-      return "";
-    }
-    String date = earlier.replaceFirst("(?s)^Measured on (\\S+).*", " (measured on $1)");
-    StringBuilder kept = new StringBuilder();
-    for (String row : earlier.substring(from + head.length()).lines().toList()) {
-      String cell = row.substring(0, row.indexOf(" |"));
-      String title = cell.replaceFirst(" \\(measured on .*\\)$", "");
-      if (rows.stream().noneMatch(measured -> measured.startsWith(title + " |"))) {
-        kept.append('\n').append(cell.equals(title) ? title + date : cell);
-        kept.append(row.substring(cell.length()));
-      }
-    }
-    return kept.toString();
-  }
 }
