@@ -9,6 +9,14 @@ work=$PWD/system-test/target
 
 short_commit() { git rev-parse --quiet --verify "$1^{commit}" | cut -c1-9; }
 
+# Replaces each check on standard input that the file $1 lists by its parts. The check's name becomes their tag.
+split_checks() {
+  awk '
+    FILENAME == ARGV[1] { if (/^[^#]/) parts[$1] = $2; next }
+    !($1 in parts) { print; next }
+    { name = $1; $2 = $2 "," name; for (i = 1; i <= parts[name]; i++) { $1 = name "-" i; print $0, "-Dpart=" i, "-Dparts=" parts[name] } }' "$1" -
+}
+
 # Usage: select_checks FILE I/N [NAME]...
 select_checks() {
   local name pattern=.
@@ -24,7 +32,7 @@ select_checks() {
 # Prints the result that counts for check $1, and its commit. A result of this commit overrides those of accepted ones.
 result_of() {
   local others=${accepted[*]}
-  [ "$1" != first-tier ] || others=''
+  if grep -qE "^$1 +build " "$logs/checks.txt"; then others=''; fi
   touch "$results/results.txt"
   awk -v name="$1" -v commit="$commit" -v others=" $others " '
     $2 != name || $3 == "started" { next }
@@ -78,7 +86,7 @@ record_result() {
     result=failed
   elif unexplained_skips "$log" | grep .; then
     result=skipped
-  elif [ "${programs[$1]}" = junit ] && ! grep -qE '^\[ +[1-9][0-9]* tests successful' "$log"; then
+  elif [ "${programs[$1]}" = junit ] && [[ $(passed_tests "$log") != [1-9]* ]]; then
     result=failed # Its JVM has exited before JUnit's summary.
   fi
   if [ $result = passed ] && ! is_unchanged; then

@@ -32,10 +32,13 @@ start_test() {
   pids[job]=$! running[job]=$2 began[job]=$SECONDS
 }
 
+# Prints how many tests have passed by JUnit's summary in the log $1, or nothing if the log has no summary.
+passed_tests() { sed -nE 's/^\[ +([0-9]+) tests successful.*/\1/p' "$1"; }
+
 # Prints and counts the result of job $1, which has ended. A test that its deadline has stopped has failed.
 report() {
   local name=${running[$1]##*.} log=$logs/${running[$1]}.log took=$((SECONDS - began[$1])) count
-  count=$(sed -nE 's/^\[ +([0-9]+) tests successful.*/\1/p' "$log")
+  count=$(passed_tests "$log")
   # A JVM that exits before JUnit's summary has not run all its tests.
   if wait "${pids[$1]}" && [ -n "$count" ]; then
     passed=$((passed + count))

@@ -18,9 +18,9 @@ final class CertificationTest {
       """
       #!/bin/sh
       case $* in
-        *passes*) echo '[  2 tests successful ]' ;;
+        *passes* | *'-Dpart=1 -Dparts=2'*) echo '[  2 tests successful ]' ;;
         *aborts*) echo '[  1 tests successful ]'; echo '[  1 tests aborted ]' ;;
-        *hangs*) exit 124 ;;
+        *hangs* | *-Dpart=2*) exit 124 ;;
         *maven*) echo 'These tests were skipped:'; echo "  $3: a reason" ;;
         *pytest*) echo '9 passed, 1 skipped in 2.50s' ;;
       esac
@@ -66,8 +66,8 @@ final class CertificationTest {
   }
 
   @Test
-  void anEarlierCommitCountsOnlyIfAcceptedAndNeverForTheFirstTier() throws Exception {
-    String[] checks = {PASSES, "first-tier build passes"};
+  void anEarlierCommitCountsOnlyIfAcceptedAndNeverForTheBuild() throws Exception {
+    String[] checks = {PASSES, "lint build passes"};
     certify("", checks).orFail();
 
     assertThat(certify("commit=second minutes=0", checks).out()).contains("2 pending");
@@ -99,6 +99,12 @@ final class CertificationTest {
   }
 
   @Test
+  void aDividedClassNeedsAllItsParts() throws Exception {
+    assertThat(certify("names=(Divided)", "Divided long junit module class").out())
+        .contains("Divided-1: passed", "1 failed on first: Divided-2", "is not certified");
+  }
+
+  @Test
   void anUnknownNameIsRejected() throws Exception {
     assertThat(certify("names=(long lon)", PASSES).exitCode()).isEqualTo(2);
   }
@@ -114,7 +120,8 @@ final class CertificationTest {
             commit=first accepted=() names=() junit_options=() retry= minutes= jobs=1 deadline=1 shard=1/1
             is_unchanged() { true; }
             %s
-            checks=$(select_checks "$results/checks" $shard "${names[@]}")
+            split_checks <(echo 'Divided 2') <"$results/checks" >"$logs/checks.txt"
+            checks=$(select_checks "$logs/checks.txt" $shard "${names[@]}")
             run_checks <<<"$checks"
             summarize %s <<<"$checks"
             """

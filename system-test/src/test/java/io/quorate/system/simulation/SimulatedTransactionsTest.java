@@ -2,6 +2,7 @@ package io.quorate.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.harness.Part;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.MemoryDirectory;
 import io.quorate.testreport.SlowTest;
@@ -9,6 +10,7 @@ import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,27 +34,28 @@ final class SimulatedTransactionsTest {
   @SlowTest
   @Tag(Suite.CONTROL)
   void noInvariantBreaks() {
-    runSeeds(FROM, SEEDS);
+    runSeeds(Part.WHOLE.ofSeeds(FROM, SEEDS));
   }
 
   @Test
   @LongTest
   void noInvariantBreaksInManyMoreRuns() {
-    runSeeds(FROM + SEEDS, 2_000);
+    runSeeds(Part.selected().ofSeeds(FROM + SEEDS, 2_000));
   }
 
-  private void runSeeds(long from, long count) {
+  private void runSeeds(List<Long> seeds) {
+    long count = seeds.size();
     long started = System.nanoTime();
     Map<Coverage, Integer> coverage = new EnumMap<>(Coverage.class);
     int moves = 0;
-    for (long seed = from; seed < from + count; seed++) {
+    for (long seed : seeds) {
       Simulation.Report report = run(seed);
       report.coverage().forEach((what, times) -> coverage.merge(what, times, Integer::sum));
       moves += report.moves().getOrDefault("COMMIT", 0);
     }
     System.out.printf(
         "%d seeds from %d: %d moves, %s, %d ms%n",
-        count, from, moves, coverage, (System.nanoTime() - started) / 1_000_000);
+        count, seeds.get(0), moves, coverage, (System.nanoTime() - started) / 1_000_000);
     assertThat(coverage.keySet())
         .containsAll(count < 200 ? EnumSet.complementOf(RARE) : EnumSet.allOf(Coverage.class));
     assertThat(coverage.get(Coverage.TWO_GROUPS)).isGreaterThan((int) (10 * count));

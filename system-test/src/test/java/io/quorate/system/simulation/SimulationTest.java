@@ -2,12 +2,14 @@ package io.quorate.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.harness.Part;
 import io.quorate.system.workload.history.Result;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.MemoryDirectory;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -39,13 +41,13 @@ final class SimulationTest {
   @SlowTest
   @Tag(Suite.CONTROL)
   void noInvariantBreaks() {
-    runSeeds(FROM, SEEDS);
+    runSeeds(Part.WHOLE.ofSeeds(FROM, SEEDS));
   }
 
   @Test
   @LongTest
   void noInvariantBreaksInManyMoreRuns() {
-    runSeeds(FROM + SEEDS, 30L * SEEDS);
+    runSeeds(Part.selected().ofSeeds(FROM + SEEDS, 30L * SEEDS));
   }
 
   @Test
@@ -60,7 +62,8 @@ final class SimulationTest {
     }
   }
 
-  private void runSeeds(long from, long count) {
+  private void runSeeds(List<Long> seeds) {
+    long count = seeds.size();
     long started = System.nanoTime();
     long steps = 0;
     long operations = 0;
@@ -69,7 +72,7 @@ final class SimulationTest {
     Map<String, Integer> moves = new TreeMap<>();
     long moving = 0;
     long retries = 0;
-    for (long seed = from; seed < from + count; seed++) {
+    for (long seed : seeds) {
       Simulation.Report report = Simulation.run(seed, Mistake.NONE, home, null);
       steps += report.steps();
       report.moves().forEach((what, times) -> moves.merge(what, times, Integer::sum));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.fault.planted.ScenarioCase.Proof;
 import io.quorate.system.fault.planted.agent.Plant;
+import io.quorate.system.harness.Part;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -145,7 +146,7 @@ final class PlantedBugsIT {
   List<DynamicContainer> everyBugIsFound() {
     List<DynamicContainer> all = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
-      for (ScenarioCase scenarioCase : drawn()) {
+      for (ScenarioCase scenarioCase : Part.selected().of(drawn())) {
         List<DynamicTest> tests = new ArrayList<>();
         tests.add(DynamicTest.dynamicTest("no bug", () -> nothingIsFound(scenarioCase)));
         for (Proof proof : scenarioCase.proofs()) {

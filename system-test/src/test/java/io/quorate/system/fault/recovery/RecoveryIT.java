@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.fault.recovery.RecoveryJudge.Success;
+import io.quorate.system.harness.Part;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,16 +27,18 @@ final class RecoveryIT {
   /** So many sequences must have a success of every kind. */
   private static final int MANY = 15;
 
-  private final long firstSeed = Long.getLong("recovery.seed", new Random().nextInt(1_000_000));
-  private final int sequences =
-      Integer.getInteger("recovery.sequences", RecoveryPlan.DISASTERS.size());
+  private final List<Long> seeds =
+      Part.selected()
+          .ofSeeds(
+              Long.getLong("recovery.seed", new Random().nextInt(1_000_000)),
+              Integer.getInteger("recovery.sequences", RecoveryPlan.DISASTERS.size()));
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void successesEqualTheHistoryAndFailuresAreTyped() throws Exception {
     List<String> problems = new ArrayList<>();
     Set<Success> neverSucceeded = EnumSet.allOf(Success.class);
-    for (long seed = firstSeed; seed < firstSeed + sequences; seed++) {
+    for (long seed : seeds) {
       Result result = run(seed, Optional.empty());
       for (String problem : result.problems()) {
         problems.add("seed " + seed + ": " + problem);
@@ -43,7 +46,7 @@ final class RecoveryIT {
       neverSucceeded.removeIf(kind -> result.judge().count(kind) > 0);
     }
     assertThat(problems).isEmpty();
-    if (sequences >= MANY) {
+    if (seeds.size() >= MANY) {
       assertThat(neverSucceeded).isEmpty();
     }
   }
@@ -52,14 +55,14 @@ final class RecoveryIT {
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void keysOfMissedMovesAreServedOrNamedAsLost() throws Exception {
     int damaging = 0;
-    for (long seed = firstSeed; seed < firstSeed + sequences; seed++) {
+    for (long seed : seeds) {
       RecoverySequence.say("missed moves, seed " + seed);
       try (MissedMoves sequence = new MissedMoves(seed)) {
         damaging += sequence.run().isEmpty() ? 0 : 1;
       }
     }
-    RecoverySequence.say(damaging + " of " + sequences + " sequences have damaged a tenant");
-    if (sequences >= MANY) {
+    RecoverySequence.say(damaging + " of " + seeds.size() + " sequences have damaged a tenant");
+    if (seeds.size() >= MANY) {
       assertThat(damaging).isPositive();
     }
   }
