@@ -42,8 +42,16 @@ record Remedies(ClusterObservation observation) {
         && groups.stream().anyMatch(this::isReplaceable)) {
       context = "The autopilot may replace it (quorate cluster autopilot status). ";
     }
-    return "%sStart %s, or fix its network. If it is lost, %s"
-        .formatted(context, nodeId, removal(nodeId));
+    return "%sStart %s, or fix its network. %sIf it is lost, %s"
+        .formatted(context, nodeId, newDisk(nodeId, groups), removal(nodeId));
+  }
+
+  /** Without a spare node, a new disk is the only remedy that needs no further machine. */
+  private String newDisk(String nodeId, List<GroupRecord> groups) {
+    return canRejoin(nodeId) && !groups.stream().allMatch(this::canDrain)
+        ? "With a new disk, run quorate machine token --replace %s, or start it empty if it was installed by hand. "
+            .formatted(nodeId)
+        : "";
   }
 
   /** For a node that responds, but has no cluster. */
@@ -158,7 +166,7 @@ record Remedies(ClusterObservation observation) {
     }
     return groups.stream().allMatch(this::canDrain)
         ? "move its replicas to other nodes: quorate cluster drain " + nodeId
-        : "add a node that can take its replicas (quorate cluster join-token), and then: quorate cluster drain "
+        : "add a node that can take its replicas (quorate machine token, or by hand quorate cluster join-token), and then: quorate cluster drain "
             + nodeId;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.admin.Finding;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.FormatLevel;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,17 @@ final class RemediesTest {
         .hasSize(1)
         .allSatisfy(
             remedy -> assertThat(remedy).containsSubsequence("Start n3", "add a node", "drain n3"));
+  }
+
+  @Test
+  void ofThreeNodesOneCanGetANewDiskWhileTheOthersHaveAQuorum() {
+    Consumer<CatalogView.Builder> upgraded =
+        catalog -> catalog.getClusterBuilder().setFormatLevel(FormatLevel.OPERATIONS.number());
+    assertThat(remedies(new TestCluster(3).silence("n3").view(upgraded)))
+        .anyMatch(remedy -> remedy.contains("machine token --replace n3"));
+    assertThat(remedies(new TestCluster(3).silence("n2", "n3").view(upgraded)))
+        .isNotEmpty()
+        .noneMatch(remedy -> remedy.contains("--replace"));
   }
 
   @Test
