@@ -86,6 +86,16 @@ class ContextCommandsTest {
     assertThat(cli.run("cluster", "groups").code()).isZero();
     Cli.Result forced = cli.run("kv", "get", "k", "--context", contextName("system"));
     assertThat(forced.code()).isEqualTo(4);
+    assertThat(forced.err()).contains("system has no keys", gateway.url() + " --tenant default");
+  }
+
+  @Test
+  void anEmptyTokenIsNotSilentlyReplacedByASignIn() {
+    login("system");
+    assertThat(cli.run("whoami").err()).isEmpty();
+    Cli.Result result = cli.with("QUORATE_TOKEN", "").run("whoami");
+    assertThat(result.code()).isZero();
+    assertThat(result.err()).contains("QUORATE_TOKEN is empty", "of tenant system");
   }
 
   @Test

@@ -77,11 +77,25 @@ public final class ConnectionOptions {
 
   private boolean usesTokenFileVariable;
 
+  /** The context of the tenant system that a command for keys had to use, if it did. */
+  private @Nullable Context withoutKeys;
+
   /** The command that signs the used context in again, or the variables that take its place. */
   public Optional<String> loginCommand() {
     return usesTokenFileVariable
         ? Optional.of("a token in QUORATE_ISSUER_TOKEN_FILE that has a grant for QUORATE_TENANT")
         : Optional.ofNullable(signedIn).map(Context::loginCommand);
+  }
+
+  /** The sign-in that a command for keys needs, if it ran in the tenant system. */
+  public Optional<String> loginForKeys() {
+    return Optional.ofNullable(withoutKeys)
+        .map(
+            staff ->
+                "quorate login %s%s --tenant default"
+                    .formatted(
+                        staff.url(),
+                        staff.ca() == null ? "" : " --ca " + Shell.quoted(staff.ca())));
   }
 
   public Optional<String> identity() {
@@ -150,6 +164,11 @@ public final class ConnectionOptions {
             : "user %s of tenant %s (context %s)"
                 .formatted(chosen.username(), chosen.tenant(), chosen.name());
     signedIn = token.isPresent() || address.isPresent() ? null : chosen;
+    withoutKeys = audience == Audience.DATA && chosen.staff() ? signedIn : null;
+    if (context == null && "".equals(shell.env().get("QUORATE_TOKEN"))) {
+      // A script may empty the variable on purpose, but more often its key file is empty.
+      shell.say("warning: QUORATE_TOKEN is empty, so this command runs as " + identity);
+    }
     TokenStore tokens =
         token
             .map(given -> TokenStore.of(Tokens.of(given)))

@@ -134,7 +134,10 @@ final class RevertCommand extends ResultCommand {
     }
     warnIfNothingIsRestored(plan);
     shell.err().print(plan.keyLines());
-    confirmation.ask(shell, "Keys: " + plan + ".", named().isEmpty() ? "all keys" : named());
+    confirmation.ask(
+        shell,
+        "Nothing has changed yet. The plan for the keys: " + plan + ".",
+        named().isEmpty() ? "all keys" : named());
     return run(admin, plan.position(), plan.asOf());
   }
 

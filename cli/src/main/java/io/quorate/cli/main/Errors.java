@@ -152,12 +152,7 @@ record Errors(Shell shell) {
                       .orElse("quorate login URL --user NAME"));
       case PASSWORD_CHANGE_NEEDED ->
           shell.say("Choose a password with: quorate login URL --user NAME --new-password");
-      case PERMISSION_DENIED ->
-          connection(command)
-              .flatMap(ConnectionOptions::identity)
-              .ifPresent(
-                  identity ->
-                      shell.say("Signed in by " + identity + ". See: quorate context list"));
+      case PERMISSION_DENIED -> connection(command).ifPresent(this::sayIdentity);
       case UNAVAILABLE, OUTCOME_UNKNOWN -> {
         Optional<CertificateFault> fault = CertificateFault.of(refusal);
         if (fault.isPresent()) {
@@ -179,12 +174,23 @@ record Errors(Shell shell) {
   private static String remedy(CertificateFault fault) {
     return switch (fault) {
       case UNTRUSTED ->
-          "Add --ca ca.pem, with the file of the certificate authority that issued it.";
+          "Add --ca ca.pem or set QUORATE_CA, with the file of the certificate authority that issued it.";
       case WRONG_HOST ->
           "Use a host name that is in the certificate, or issue it again for this one.";
       case EXPIRED -> "Check this machine's clock, or have the gateway's certificate renewed.";
       case NOT_YET_VALID -> "Check this machine's clock.";
     };
+  }
+
+  private void sayIdentity(ConnectionOptions connection) {
+    connection
+        .identity()
+        .ifPresent(
+            identity -> shell.say("Signed in by " + identity + ". See: quorate context list"));
+    connection
+        .loginForKeys()
+        .ifPresent(
+            login -> shell.say("The tenant system has no keys. Sign in to another: " + login));
   }
 
   private void sayRevision(long revision) {
