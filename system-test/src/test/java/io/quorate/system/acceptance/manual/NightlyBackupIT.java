@@ -33,7 +33,7 @@ final class NightlyBackupIT {
         Files.writeString(
             runbook.directory().resolve(SCRIPT),
             ManualPage.read(PAGE).section(SECTION).files().get(SCRIPT));
-        runbook.command("chmod +x " + SCRIPT + "; mkdir copies");
+        runbook.command("chmod +x " + SCRIPT);
         runbook.command("quorate kv put greeting hello");
         runbook.run(SECTION);
 
