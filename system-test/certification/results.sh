@@ -31,13 +31,17 @@ select_checks() {
 
 # Prints the result that counts for check $1, and its commit. A result of this commit overrides those of accepted ones.
 result_of() {
-  local others=${accepted[*]}
-  if grep -qE "^$1 +build " "$logs/checks.txt"; then others=''; fi
+  local check other others=''
+  check=$(awk -v name="$1" '$1 == name && $2 != "build"' "$logs/checks.txt")
+  for other in "${accepted[@]}"; do
+    # With another command, such as for another number of parts, it has tested something else.
+    if [ -n "$check" ] && grep -qsxF "$check" "$results/$other/checks.txt"; then others+=" $other"; fi
+  done
   touch "$results/results.txt"
   awk -v name="$1" -v commit="$commit" -v others=" $others " '
-    $2 != name || $3 == "started" { next }
-    $1 "" == commit { own = $3 " " $1 }
-    # A later failure on any commit outweighs a pass.
+    $2 != name { next }
+    $1 "" == commit && $3 != "started" { own = $3 " " $1 }
+    # A later attempt on any commit outweighs a pass, even if it has not finished.
     $3 != "passed" { earlier = "" }
     $3 == "passed" && index(others, " " $1 " ") { earlier = $3 " " $1 }
     END { print own ? own : earlier ? earlier : "pending" }' "$results/results.txt"

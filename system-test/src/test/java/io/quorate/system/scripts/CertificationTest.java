@@ -85,6 +85,23 @@ final class CertificationTest {
   }
 
   @Test
+  void anAcceptedPassDoesNotHideAnUnfinishedAttempt() throws Exception {
+    certify("", PASSES).orFail();
+    certify("commit=second; is_unchanged() { false; }", PASSES);
+
+    assertThat(certify("commit=second accepted=(first) minutes=0", PASSES).out())
+        .contains("1 pending: A");
+  }
+
+  @Test
+  void aPassOfAnotherCommandIsNotAccepted() throws Exception {
+    certify("", PASSES + " -Dparts=2").orFail();
+
+    assertThat(certify("commit=second accepted=(first) minutes=0", PASSES + " -Dparts=3").out())
+        .contains("1 pending: A");
+  }
+
+  @Test
   void aCheckDoesNotCountIfTheBuildChangesMeanwhile() throws Exception {
     assertThat(certify("is_unchanged() { false; }", PASSES).exitCode()).isOne();
 
@@ -116,10 +133,11 @@ final class CertificationTest {
         .run(
             """
             . system-test/scripts/common.sh; . system-test/scripts/batch.sh; . system-test/certification/results.sh
-            results='%s'; logs=$results work=$results junit=$results/fake supervise=$results/fake; chmod +x "$junit"
+            results='%s'; work=$results junit=$results/fake supervise=$results/fake; chmod +x "$junit"
             commit=first accepted=() names=() junit_options=() retry= minutes= jobs=1 deadline=1 shard=1/1
             is_unchanged() { true; }
             %s
+            logs=$results/$commit; mkdir -p "$logs"
             split_checks <(echo 'Divided 2') <"$results/checks" >"$logs/checks.txt"
             checks=$(select_checks "$logs/checks.txt" $shard "${names[@]}")
             run_checks <<<"$checks"
