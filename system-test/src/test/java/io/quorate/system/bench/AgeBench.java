@@ -47,31 +47,30 @@ final class AgeBench extends BenchmarkCommand {
     AgeRuns runs = new AgeRuns(isQuick ? Scale.QUICK : Scale.FULL);
     boolean isLevel = true;
     if (parts.contains(Part.MIXED)) {
-      String note = "The other system is " + EtcdSide.version() + ".";
-      isLevel &= publish("age", runs.mixed(), note);
+      AgeResults results = runs.mixed();
+      publish(results);
+      isLevel &= results.judge();
     }
     if (parts.contains(Part.LARGE)) {
       int keys = isQuick ? 30_000 : 3_000_000;
-      isLevel &=
-          publish(
-              "age-large",
-              runs.queueBeside(keys),
-              ResultTable.cell("The tenant has %,d other keys.", keys));
+      AgeResults results = runs.queueBeside(keys);
+      ResultTable table = results.table();
+      table.note(ResultTable.cell("The tenant has %,d other keys.", keys));
+      System.out.println(table.text(page.caption()));
+      isLevel &= results.judge();
     }
     return isLevel || isQuick;
   }
 
-  /** Publishes the results whatever they are, and returns whether they are level. */
-  private boolean publish(String mark, AgeResults results, String note) throws IOException {
+  private void publish(AgeResults results) throws IOException, InterruptedException {
     ResultTable table = results.table();
-    table.note(note);
+    table.note("The other system is " + EtcdSide.version() + ".");
     String text = table.text(page.caption());
     if (command.findOption("--write").<Boolean>getValue()) {
-      String image = "images/" + mark + ".svg";
+      String image = "images/age.svg";
       Files.writeString(Distribution.find().root().resolve("docs").resolve(image), results.svg());
       text = "![A chart of each figure](../" + image + ")\n\n" + text;
     }
-    page.publish(mark, text);
-    return results.judge();
+    page.publish("age", text);
   }
 }
