@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # system-test/certify sets the options.
 # Runs the checks of system-test/certify, and keeps their results. A check is a line with a name, tags and a command.
 #
-# results.txt only grows. A line has a commit, a check, a result and the seconds. An attempt first appends the result "started", so one
-# that is killed leaves a trace.
+# results.txt only grows. A line has a commit, a check, a result, the seconds and the checksum of the check's command. An attempt first
+# appends the result "started", so one that is killed leaves a trace. A run needs no other file to continue.
 
 skips=system-test/certification/skips.txt
 work=$PWD/system-test/target
@@ -29,21 +29,20 @@ select_checks() {
     grep . || reject "shard $2 has no checks"
 }
 
+checksum_of() { awk -v name="$1" '$1 == name { $2 = ""; print }' "$logs/checks.txt" | cksum | cut -d' ' -f1; }
+
 # Prints the result that counts for check $1, and its commit. A result of this commit overrides those of accepted ones.
 result_of() {
-  local check other others=''
-  check=$(awk -v name="$1" '$1 == name && $2 != "build"' "$logs/checks.txt")
-  for other in "${accepted[@]}"; do
-    # With another command, such as for another number of parts, it has tested something else.
-    if [ -n "$check" ] && grep -qsxF "$check" "$results/$other/checks.txt"; then others+=" $other"; fi
-  done
+  local others=${accepted[*]}
+  if grep -q "^$1 build " "$logs/checks.txt"; then others=''; fi
   touch "$results/results.txt"
-  awk -v name="$1" -v commit="$commit" -v others=" $others " '
+  awk -v name="$1" -v commit="$commit" -v others=" $others " -v checksum="$(checksum_of "$1")" '
     $2 != name { next }
     $1 "" == commit && $3 != "started" { own = $3 " " $1 }
     # A later attempt on any commit outweighs a pass, even if it has not finished.
     $3 != "passed" { earlier = "" }
-    $3 == "passed" && index(others, " " $1 " ") { earlier = $3 " " $1 }
+    # With another command, such as for another number of parts, it has tested something else.
+    $3 == "passed" && index(others, " " $1 " ") && $5 == checksum { earlier = $3 " " $1 }
     END { print own ? own : earlier ? earlier : "pending" }' "$results/results.txt"
 }
 
@@ -97,7 +96,7 @@ record_result() {
     echo "$name does not count, because the checkout or its jars have changed; see git status" >&2
     exit 1
   fi
-  echo "$commit $name $result $took" >>"$results/results.txt"
+  echo "$commit $name $result $took $(checksum_of "$name")" >>"$results/results.txt"
   echo "$name: $result after $took s"
   if [ $result = failed ]; then keep_evidence "$name" "${log%.log}"; else remove_tree "$(clusters_of "$name")"; fi
 }

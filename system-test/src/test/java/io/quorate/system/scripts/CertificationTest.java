@@ -76,6 +76,17 @@ final class CertificationTest {
   }
 
   @Test
+  void anotherMachineNeedsOnlyTheResultsToContinue() throws Exception {
+    certify("", PASSES).orFail();
+
+    assertThat(
+            certify("commit=second accepted=(first); rm -r \"$results/first\"", PASSES)
+                .orFail()
+                .out())
+        .contains("1 passed on first");
+  }
+
+  @Test
   void anAcceptedPassDoesNotHideALaterFailure() throws Exception {
     certify("", PASSES);
     certify("commit=second", HANGS);
