@@ -3,6 +3,7 @@ package io.quorate.system.bench;
 import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -36,6 +37,8 @@ final class EtcdBench extends Benchmark {
   @Override
   void measure() throws IOException, InterruptedException {
     List<ComparedLoad> loads = selection.of(named);
+    Map<ComparedLoad, Turns> ofQuorate = new LinkedHashMap<>();
+    BestOfEtcd ofEtcd = new BestOfEtcd();
     Comparison comparison = new Comparison();
     comparison.table().note("The other system is " + EtcdSide.version() + ".");
     try (Side etcd = new EtcdSide("compare-etcd")) {
@@ -51,15 +54,20 @@ final class EtcdBench extends Benchmark {
                   .map(side -> Subject.of(side.name(), side, load.spec))
                   .toList();
           List<Turns> turns = loop.measure(load.title, subjects, loop.plan(load.spec));
-          comparison.add(load, turns.get(0), turns.get(1));
-          // A profiler slows the first minute down.
-          if (load == ColdStart.LOAD && !loop.profile.isEnabled()) {
-            page.publish("cold", cold.table(coldEtcd, turns.get(0)).text());
+          ofQuorate.put(load, turns.get(0));
+          ofEtcd.add(load, turns.get(1));
+          if (load == ColdStart.LOAD) {
+            ofEtcd.add(load, new Turns(coldEtcd.windows(), true));
+            // A profiler slows the first minute down.
+            if (!loop.profile.isEnabled()) {
+              page.publish("cold", cold.table(coldEtcd, turns.get(0)).text());
+            }
           }
         }
         comparison.table().note(memory(quorate, etcd));
       }
     }
+    ofQuorate.forEach((load, turns) -> comparison.add(load, turns, ofEtcd.of(load)));
     page.publish("etcd", comparison.table());
     List<String> behind = comparison.behind();
     System.out.println(behind.isEmpty() ? "No row is behind." : String.join("\n", behind));
