@@ -4,6 +4,7 @@ import io.quorate.gateway.openapi.ContractClient;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -18,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Server-sent events as a client reads them, one after the other; held to the document. */
 public final class EventStream implements AutoCloseable {
-  private final HttpResponse<java.io.InputStream> response;
+  private final HttpResponse<InputStream> response;
   private final BufferedReader lines;
   private String lastId = "";
+  private boolean isClosed;
 
   /** An event; {@code id} is the last one that was sent, by this or an earlier event. */
   public record Event(String id, String name, JsonObject data) {
@@ -36,7 +38,7 @@ public final class EventStream implements AutoCloseable {
     }
   }
 
-  private EventStream(HttpResponse<java.io.InputStream> response) {
+  private EventStream(HttpResponse<InputStream> response) {
     this.response = response;
     this.lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
   }
@@ -124,8 +126,12 @@ public final class EventStream implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      response.body().close();
+    try (InputStream body = response.body()) {
+      // Closing checks what was read against the document, and a part of an error is no JSON.
+      if (status() != 200 && !isClosed) {
+        var unused = body.readAllBytes();
+      }
+      isClosed = true;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -109,6 +109,9 @@ final class WatchRouteTest {
   @Test
   void thePartsOfATransactionHaveItsIdAndArriveEmptyOnRequest() throws InterruptedException {
     assertRefused(watch("?transactions=true"), 400, "operation_unknown");
+    try (EventStream unread = watch("?transactions=true")) {
+      assertThat(unread.status()).isEqualTo(400);
+    }
     edge.cluster().raiseTo(FormatLevel.TRANSACTIONS);
     Eventually.until(
         () -> {
