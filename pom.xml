@@ -182,6 +182,8 @@
     </test.timeouts>
     <!-- Most test JVMs end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- With the default size, loading the classes causes several full collections. -->
+    <test.gc>-XX:+UseSerialGC -XX:MetaspaceSize=256m</test.gc>
     <!-- Further options of the test JVMs, such as those that only some machines support. -->
     <test.options />
     <!--
@@ -767,7 +769,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} ${test.jit} -XX:+UseSerialGC ${test.options}</argLine>
+            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} ${test.jit} ${test.gc} ${test.options}</argLine>
             <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
             <properties>
@@ -795,7 +797,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${test.options}</argLine>
+            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} -XX:TieredStopAtLevel=1 ${test.gc} ${test.options}</argLine>
             <!-- Each JVM has a shared cluster of its own. -->
             <forkCount>${it.forks}</forkCount>
             <properties>

@@ -10,6 +10,8 @@ import io.quorate.gateway.fake.RawHttp;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.watch.Positions;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
@@ -50,6 +52,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code quorate.v1.Kv} and {@code Lease} on the gateway's port, beside HTTP. */
@@ -280,6 +283,8 @@ final class GrpcKvTest {
 
   /** Each event loop has 64 MiB for responses, of which one tenant can have half. */
   @Test
+  @SlowTest
+  @Tag(Suite.CLIENTS)
   void responsesThatNobodyReadsAreBounded() {
     ByteString value = ByteString.copyFrom(new byte[1 << 20]);
     assertThat(call(PublicMethods.KV_PUT, put("unread", "").setValue(value).build()).status())

@@ -45,7 +45,8 @@ final class SignedTokenTest {
 
   @Test
   void aSignatureWithoutItsFinalZeroIsRejected() throws GeneralSecurityException {
-    KeyPair rsa = generate("RSA", 2_048);
+    // The search takes about 256 signatures, which are slow with a longer key.
+    KeyPair rsa = generate("RSA", 1_024);
     String input;
     byte[] signature;
     int number = 0;

@@ -19,9 +19,14 @@ import org.junit.jupiter.api.Test;
 final class AutopilotSimulationTest {
   @Test
   void tenNodes() {
-    for (int seed = 0; seed < 30; seed++) {
-      simulate(10, 40, seed);
-    }
+    IntStream.range(0, 5).forEach(seed -> simulate(10, 40, seed));
+  }
+
+  @Test
+  @SlowTest
+  @Tag(Suite.CONTROL)
+  void tenNodesWithMoreSeeds() {
+    IntStream.range(5, 30).forEach(seed -> simulate(10, 40, seed));
   }
 
   @Test

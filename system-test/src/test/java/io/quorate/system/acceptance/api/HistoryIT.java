@@ -13,6 +13,8 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Targets;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -135,6 +138,8 @@ final class HistoryIT {
   }
 
   @Test
+  @SlowTest
+  @Tag(Suite.CLIENTS)
   void aTenantCanHaveLessHistoryThanTheCluster() throws Exception {
     long past = http.put(prefix + "a", "one");
     assertThat(window("\"10s\"").expect(200).json().required("history_window").asText())

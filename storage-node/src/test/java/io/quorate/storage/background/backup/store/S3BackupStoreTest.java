@@ -8,6 +8,8 @@ import io.quorate.storage.background.backup.files.S3Server;
 import io.quorate.storage.platform.config.BackupConfig;
 import io.quorate.storage.platform.config.BackupConfig.Addressing;
 import io.quorate.storage.platform.config.BackupConfig.S3Bucket;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -18,6 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +48,8 @@ final class S3BackupStoreTest extends BackupStoreTest {
   }
 
   @Test
+  @SlowTest
+  @Tag(Suite.BACKUP)
   void largeFilesAreUploadedInParts() throws IOException {
     byte[] content = new byte[(33 << 20) + 5];
     new Random(2).nextBytes(content);

@@ -11,6 +11,8 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +61,8 @@ final class RecoveryModelTest {
   private final List<Entry> history = new ArrayList<>();
 
   @Test
+  @SlowTest
+  @Tag(Suite.CONTROL)
   void everyRecoveryDuringAMoveWithTwoAttemptsKeepsTheInvariants() throws IOException {
     finish(filled(), Optional.of(MovePhase.MOVE_PHASE_SEALED));
     for (int meta : ends(META)) {

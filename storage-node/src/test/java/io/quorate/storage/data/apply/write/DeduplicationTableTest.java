@@ -16,6 +16,8 @@ import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeduplicationTableTest {
@@ -166,6 +169,8 @@ class DeduplicationTableTest {
 
   /** A change of this checksum would make replicas of different releases diverge. */
   @Test
+  @SlowTest
+  @Tag(Suite.BASE)
   void responsesAreDroppedAlikeWithAndWithoutReloads() {
     assertThat(runWithLargeResponses(97))
         .isEqualTo(runWithLargeResponses(Integer.MAX_VALUE))
