@@ -341,7 +341,7 @@ export class Key extends Page {
       reason = html`This value can't be edited here, because ${obstacle}. Download it, and write the changed file with
         <code>quorate kv put ${argument(this.key)} @FILE</code>.`;
     } else if (this.session.isStaff()) {
-      reason = "The cluster's staff can read a tenant's keys, but not change them.";
+      reason = "The cluster's operators can read a tenant's keys, but not change them.";
     } else {
       reason = this.session.isReadOnly()
         ? 'This browser is read-only.'

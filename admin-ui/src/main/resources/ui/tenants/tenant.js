@@ -235,7 +235,7 @@ class TenantPage extends Page {
       ${
         tenant.shards > 0
           ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing} ${this.tabs(report)}`
-          : html`<p>The tenant of the cluster's staff. It has no keys.</p>
+          : html`<p>The tenant of the cluster's operators. It has no keys.</p>
               ${this.session.has(['admin']) ? this.access() : nothing}`
       }
       ${this.dialog()}`;

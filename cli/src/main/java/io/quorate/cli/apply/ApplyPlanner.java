@@ -66,7 +66,7 @@ final class ApplyPlanner {
   List<Step> plan(DefinitionFiles files, String own) {
     if (files.issuers().isPresent() && !own.equals(Principal.SYSTEM_TENANT)) {
       throw ErrorCode.PERMISSION_DENIED.error(
-          "only staff with the role admin can apply the list `issuers`; move it to a file of theirs");
+          "only operators with the role admin can apply the list `issuers`; move it to a file of theirs");
     }
     files.issuers().ifPresent(this::compareIssuers);
     Map<String, Set<String>> revoked = revokedRoles();
@@ -152,7 +152,7 @@ final class ApplyPlanner {
     // The cluster would only say that the tenant does not exist.
     if (!own.equals(Principal.SYSTEM_TENANT) && !own.equals(name)) {
       throw ErrorCode.PERMISSION_DENIED.error(
-          "only staff can apply the files of another tenant than their own");
+          "only operators can apply the files of another tenant than their own");
     }
     TenantChange change = new TenantPlanner(client, prunes, notes).plan(wanted, revoked);
     tenants.put(name, change);

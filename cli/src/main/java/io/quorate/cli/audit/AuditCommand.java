@@ -181,7 +181,7 @@ public final class AuditCommand extends CommandGroup {
       @Option(
               names = "--tenant",
               paramLabel = "NAME",
-              description = "The tenant's log (default: your own; for staff, the cluster's).")
+              description = "The tenant's log (default: your own; for operators, the cluster's).")
           @Nullable String tenant,
       @Option(
               names = "--expect",
@@ -224,7 +224,7 @@ public final class AuditCommand extends CommandGroup {
 
   @Command(
       name = "settings",
-      header = "Show or change the retention of logs, as staff.",
+      header = "Show or change the retention of logs, as an operator.",
       footer = {"  quorate audit settings", "  quorate audit settings --max-age 90d"})
   void settings(
       @Mixin ResultOptions options,

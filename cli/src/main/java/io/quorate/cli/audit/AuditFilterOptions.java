@@ -11,7 +11,7 @@ final class AuditFilterOptions {
   @Option(
       names = "--tenant",
       paramLabel = "NAME",
-      description = "The tenant's log (default: your own; for staff, the cluster's).")
+      description = "The tenant's log (default: your own; for operators, the cluster's).")
   @Nullable String tenant;
 
   @Option(

@@ -99,8 +99,8 @@ public final class BenchCommand extends ResultCommand {
       names = "--node",
       paramLabel = "HOST:PORT",
       description =
-          "With --direct: a storage node to start from (default: all nodes; listing them needs a"
-              + " staff login).")
+          "With --direct: a storage node to start from (default: all nodes; listing them needs an"
+              + " operator's login).")
   List<String> nodes = List.of();
 
   @Option(names = "--no-load", description = "Use existing keys instead of writing them first.")
@@ -177,7 +177,7 @@ public final class BenchCommand extends ResultCommand {
     } catch (QuorateException e) {
       throw new CliException(
           ExitCode.of(e.code()),
-          "listing storage nodes needs a sign-in as staff (%s); name one with --node HOST:PORT"
+          "listing storage nodes needs an operator's sign-in (%s); name one with --node HOST:PORT"
               .formatted(e.code().code()),
           e);
     }

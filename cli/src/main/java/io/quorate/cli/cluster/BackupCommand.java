@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate backup}: backups of tenants in the nodes' backup store. */
 @Command(
     name = "backup",
-    header = "Back up tenants and the cluster, as staff or a tenant's owner.",
+    header = "Back up tenants and the cluster, as an operator or a tenant's owner.",
     footer = {
       "  quorate backup create --tenant acme",
       "  quorate backup list",

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate cluster}: nodes, groups, health and membership changes. */
 @Command(
     name = "cluster",
-    header = "Show the cluster, change members and leaders, as staff (tenant \"system\").",
+    header = "Show the cluster, change members and leaders, in the tenant \"system\".",
     subcommands = {
       AutopilotCommand.class,
       TransferCommand.class,

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate compact}: purges old versions of a group's keys. */
 @Command(
     name = "compact",
-    header = "Compact a group's history below a revision, as staff (tenant \"system\").",
+    header = "Compact a group's history below a revision, in the tenant \"system\".",
     description = {
       "Reads below that revision are then rejected, and so are further pages of scans that started",
       "below it. By default, the cluster compacts history older than ten minutes automatically."

@@ -32,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code quorate issuer}: OpenID Connect issuers whose tokens are exchanged for ours. */
 @Command(
     name = "issuer",
-    header = "Manage external token issuers (OpenID Connect), as staff.",
+    header = "Manage external token issuers (OpenID Connect), as an operator.",
     footer = {
       "  quorate issuer list",
       "  quorate issuer create corp --issuer-url https://login.example.com --audience quorate",

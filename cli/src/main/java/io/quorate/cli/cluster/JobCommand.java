@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate job}: long-running cluster operations. */
 @Command(
     name = "job",
-    header = "Follow, prioritize and cancel long operations, as staff (tenant \"system\").",
+    header = "Follow, prioritize and cancel long operations, in the tenant \"system\".",
     footer = {
       "  quorate job list",
       "  quorate job follow 12",

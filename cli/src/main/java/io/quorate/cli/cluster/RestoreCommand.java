@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate restore}: restores backups into new tenants, in place, or into a new cluster. */
 @Command(
     name = "restore",
-    header = "Restore backups, as staff (tenant \"system\") or a tenant's owner.",
+    header = "Restore backups, as an operator or a tenant's owner.",
     footer = {
       "  quorate restore plan acme-20261231-3f9a1c-12",
       "  quorate restore start acme-20261231-3f9a1c-12 --into acme-restored"
@@ -305,7 +305,7 @@ public final class RestoreCommand extends CommandGroup {
       header = "Restore a backup of a whole cluster into this new one.",
       description = {
         "This cluster must have no tenants but default, and no keys. Tenants, users, roles and API",
-        "keys are as they were, so sign in as the staff of the old cluster afterwards. Without",
+        "keys are as they were, so sign in as an operator of the old cluster afterwards. Without",
         "--at latest, passwords and keys that were revoked after the backup work again. Sessions,",
         "leases and locks are not restored."
       },

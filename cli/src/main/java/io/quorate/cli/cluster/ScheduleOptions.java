@@ -37,7 +37,7 @@ final class ScheduleOptions {
       names = "--keep-within",
       paramLabel = "AGE",
       description =
-          "Also keep backups newer than AGE, such as 30d (m is minutes); 0d disables. Staff only.")
+          "Also keep backups newer than AGE, such as 30d (m is minutes); 0d disables. Operators only.")
   @Nullable String keepWithin;
 
   @Option(

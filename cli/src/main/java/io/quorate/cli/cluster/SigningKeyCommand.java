@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** {@code quorate signing-key}: the keys that sign users' tokens. */
 @Command(
     name = "signing-key",
-    header = "List and rotate the keys that sign tokens, as staff.",
+    header = "List and rotate the keys that sign tokens, as an operator.",
     footer = {"  quorate signing-key list", "  quorate signing-key rotate"})
 public final class SigningKeyCommand extends CommandGroup {
   @Command(

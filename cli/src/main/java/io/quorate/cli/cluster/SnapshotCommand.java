@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate snapshot}: the snapshots that replicas keep. */
 @Command(
     name = "snapshot",
-    header = "Manage the snapshots of groups, as staff (tenant \"system\").",
+    header = "Manage the snapshots of groups, in the tenant \"system\".",
     footer = {"  quorate snapshot create g1", "  quorate snapshot list g1"})
 public final class SnapshotCommand extends CommandGroup {
   /** A snapshot covers all keys of a group, so it needs more than the default timeout. */

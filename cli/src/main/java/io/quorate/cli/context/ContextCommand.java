@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     header = "List contexts (saved sessions) and switch between them.",
     footer = {
       "  quorate context list",
-      "  quorate context use staff",
+      "  quorate context use ops",
       "  quorate context switch search"
     })
 public final class ContextCommand extends CommandGroup {
@@ -60,7 +60,7 @@ public final class ContextCommand extends CommandGroup {
   @Command(
       name = "use",
       header = "Make a context the current one.",
-      footer = "  quorate context use staff")
+      footer = "  quorate context use ops")
   void use(@Parameters(paramLabel = "NAME", description = "The context's name.") String name) {
     Contexts unused =
         file().update(contexts -> contexts.using(contexts.require(name, ExitCode.NOT_FOUND)));

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  quorate login http://127.0.0.1:8080 --user admin",
       "  quorate login http://127.0.0.1:8080 --user admin --password-file data/admin.password",
-      "  quorate login http://127.0.0.1:8080 --tenant system --user admin --context staff",
+      "  quorate login http://127.0.0.1:8080 --tenant system --user admin --context ops",
       "  quorate login http://127.0.0.1:8080 --user ada --new-password",
       "  quorate login http://127.0.0.1:8080 --api-key-file nightly.key",
       "  quorate login https://kv.example.com --tenant shop --issuer-token-file /var/run/quorate/token",
@@ -60,7 +60,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
       names = "--tenant",
       paramLabel = "NAME",
       description =
-          "The tenant; \"system\" for cluster staff (default: $QUORATE_TENANT, or \"default\").")
+          "The tenant; \"system\" for operators (default: $QUORATE_TENANT, or \"default\").")
   @Nullable String tenant;
 
   @Option(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "logout",
     header = "End the session of a context and delete its tokens.",
-    footer = {"  quorate logout", "  quorate logout --context staff"})
+    footer = {"  quorate logout", "  quorate logout --context ops"})
 public final class LogoutCommand extends ShellCommand implements Runnable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "whoami",
     header = "Show who is signed in, as the server sees it.",
-    footer = {"  quorate whoami", "  quorate whoami --context staff --json"})
+    footer = {"  quorate whoami", "  quorate whoami --context ops --json"})
 public final class WhoamiCommand extends ResultCommand {
   @Override
   public Integer call() {

@@ -114,7 +114,7 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
               .formatted(access.tenant(), access.shards()));
     } else if (Boolean.FALSE.equals(access.enabled())) {
       throw CliException.conflict(
-          "etcd's API is off for this tenant; staff turn it on with: quorate tenant update %s --etcd"
+          "etcd's API is off for this tenant; an operator turns it on with: quorate tenant update %s --etcd"
               .formatted(access.tenant()));
     }
     UsageChecks.check(

@@ -114,7 +114,7 @@ public final class EtcdCommand extends CommandGroup {
       @Option(
               names = "--take-over",
               description =
-                  "For staff: register an authority that another tenant has removed. Its clients then reach this tenant.")
+                  "For operators: register an authority that another tenant has removed. Its clients then reach this tenant.")
           boolean takeOver,
       @Mixin Confirmation confirmation,
       @Mixin DryRun dryRun)

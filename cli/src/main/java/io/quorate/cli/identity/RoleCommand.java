@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate role}: manages a tenant's custom roles. */
 @Command(
     name = "role",
-    header = "Manage roles that grant access to keys, as owner or staff.",
+    header = "Manage roles that grant access to keys, as an owner or operator.",
     footer = {
       "  quorate role create billing --read prices/ --read billing/ --write billing/",
       "  quorate role list",

@@ -13,7 +13,7 @@ public class TenantOption {
   @Option(
       names = "--tenant",
       paramLabel = "NAME",
-      description = "For staff: the tenant (default: the context's).")
+      description = "For operators: the tenant (default: the context's).")
   public @Nullable String tenant;
 
   Identities identities(GatewayOptions options) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate user}: the users of a tenant. */
 @Command(
     name = "user",
-    header = "Manage the users of a tenant, as its owner or as staff.",
+    header = "Manage the users of a tenant, as its owner or an operator.",
     footer = {
       "  quorate user create ada --role writer",
       "  quorate user list",
@@ -115,7 +115,7 @@ public final class UserCommand extends CommandGroup {
   @Command(
       name = "grants",
       header = "List who gets access through single sign-on or an issuer's tokens.",
-      description = "Only staff can change grants, with `quorate issuer update`.",
+      description = "Only operators can change grants, with `quorate issuer update`.",
       footer = {"  quorate user grants", "  quorate user grants --tenant default"})
   void grants(@Mixin ResultOptions options, @Mixin TenantOption tenant) {
     Table<TenantGrant> table =

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate kv version-rule}: manages the rules that keep versions of keys. */
 @Command(
     name = "version-rule",
-    header = "Keep versions beyond the history window, as owner or staff.",
+    header = "Keep versions beyond the history window, as an owner or operator.",
     footer = {"  quorate kv version-rule set config/ 10", "  quorate kv version-rule list"})
 final class VersionRuleCommand extends CommandGroup {
   private static final Table<VersionRuleInfo> RULES =

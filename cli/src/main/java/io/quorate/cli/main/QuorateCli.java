@@ -79,7 +79,7 @@ import picocli.CommandLine.ScopeType;
       "  quorate lock deploy -- ./deploy.sh",
       "  quorate status",
       "",
-      "Staff are the cluster's operators: the users of the tenant \"system\".",
+      "The cluster's operators are the users of the tenant \"system\".",
       "",
       "Exit codes: 0 ok, 1 error, 2 usage, 3 not found, 4 not allowed, 5 unavailable, 6 conflict,",
       "7 confirmation needed, 8 degraded, 9 differences, 124 timeout, 130 interrupted."

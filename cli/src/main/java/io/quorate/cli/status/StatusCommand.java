@@ -35,11 +35,11 @@ import picocli.CommandLine.Command;
     name = "status",
     header = "Show the state of the cluster, or of your tenant, on one screen.",
     description = {
-      "Staff see health, nodes, groups, running jobs and the last backup of the cluster. The exit",
+      "Operators see health, nodes, groups, running jobs and the last backup of the cluster. The exit",
       "code is then 0 when healthy, 8 when degraded, and 5 when there is no quorum. Other users see",
       "their tenant's usage, and owners its last backup too."
     },
-    footer = {"  quorate status", "  quorate status --context staff --json"})
+    footer = {"  quorate status", "  quorate status --context ops --json"})
 public final class StatusCommand extends ResultCommand {
   private static final int MAX_ROWS = 7;
 

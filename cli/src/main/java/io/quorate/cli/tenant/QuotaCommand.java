@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate quota}: shows and sets storage quotas. */
 @Command(
     name = "quota",
-    header = "Show and set tenants' quotas and rate limits, as staff (tenant \"system\").",
+    header = "Show and set tenants' quotas and rate limits, in the tenant \"system\".",
     footer = {
       "  quorate quota show acme",
       "  quorate quota set acme --max-bytes 10GiB --max-keys 1000000"

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate tenant}: manages tenants and their settings. */
 @Command(
     name = "tenant",
-    header = "Manage tenants, as staff (tenant \"system\").",
+    header = "Manage tenants, in the tenant \"system\".",
     subcommands = {CreateCommand.class, MoveCommand.OfTenant.class},
     footer = {
       "  quorate tenant create acme --owner ann --password-file ann.password",

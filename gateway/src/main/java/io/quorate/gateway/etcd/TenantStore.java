@@ -76,7 +76,7 @@ final class TenantStore {
     if (tenant.isPresent() && !EtcdTenants.isServed(tenant.get())) {
       throw EtcdException.own(
           GrpcStatus.FAILED_PRECONDITION,
-          "etcd's API is off for this tenant; staff turn it on with: quorate tenant update %s --etcd"
+          "etcd's API is off for this tenant; an operator turns it on with: quorate tenant update %s --etcd"
               .formatted(caller.tenant()));
     }
     if (!table.hasEtcdApi()) {

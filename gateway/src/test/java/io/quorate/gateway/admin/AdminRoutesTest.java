@@ -856,9 +856,9 @@ final class AdminRoutesTest {
     String high = "{\"priority\":\"high\",\"cron\":\"@daily\"}";
     var schedule = request("/admin/v1/backup-schedules/default", "owner");
     assertThat(send(schedule.PUT(HttpRequest.BodyPublishers.ofString(high))).body())
-        .contains("only staff can choose high");
+        .contains("only operators can choose high");
     assertThat(post("/admin/v1/backups?tenant=default", "owner", "{\"priority\":\"high\"}").body())
-        .contains("only staff can choose high");
+        .contains("only operators can choose high");
     assertThat(nodes.changes).isEmpty();
   }
 

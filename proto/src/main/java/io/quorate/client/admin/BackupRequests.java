@@ -138,7 +138,7 @@ public interface BackupRequests {
       @Schema(minimum = 0, maximum = 1_000) @Nullable Integer keepMonths,
       @Schema("Test each backup") boolean trial,
       @Schema(
-              value = "Also keep all backups younger than this, such as `30d`; staff only",
+              value = "Also keep all backups younger than this, such as `30d`; only for operators",
               format = Schema.TIME_SPAN)
           @Nullable String keepWithin,
       @JobPriority @Nullable String priority,
@@ -318,7 +318,7 @@ public interface BackupRequests {
       description =
           "It chooses among the usable backups of this cluster. `GET /admin/v1/backup-status` also examines the archive.")
   record GetRestoreRange(
-      @Schema("For staff, unless the backups have only one tenant") @Nullable String tenant,
+      @Schema("For operators, unless the backups have only one tenant") @Nullable String tenant,
       @Schema("The time for which to choose a backup, as in `POST /admin/v1/restores`")
           @Nullable String at)
       implements AdminRequest<RestoreRange> {}

@@ -80,10 +80,10 @@ public interface EtcdRequests {
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant,
       @Schema(
               value =
-                  "For each new authority, a certificate from it with the common name `proof_name`, in PEM form; staff need none",
+                  "For each new authority, a certificate from it with the common name `proof_name`, in PEM form; operators need none",
               maxLength = 24_000)
           @Nullable String proof,
-      @Schema("For staff: whether to end another tenant's reservation of an authority")
+      @Schema("For operators: whether to end another tenant's reservation of an authority")
           @Nullable Boolean takeOver,
       @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
       implements AdminRequest<EtcdAccess> {

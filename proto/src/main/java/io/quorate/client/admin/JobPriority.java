@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.RECORD_COMPONENT)
 @Schema(
     value =
-        "`low` spares requests and takes longer; `high` never pauses for them, and is for staff"
+        "`low` spares requests and takes longer; `high` never pauses for them, and is for operators"
             + " only; absent: `normal`",
     values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
 @interface JobPriority {}

@@ -19,7 +19,7 @@ public @interface Schema {
   String TIME_SPAN = "time-span";
 
   /** The description of a query parameter {@code tenant}. */
-  String TENANT = "The tenant, for staff; absent: the caller's own";
+  String TENANT = "The tenant, for operators; absent: the caller's own";
 
   /** The description of the header {@code If-Match}. */
   String IF_MATCH = "Change it only if it still has this ETag";

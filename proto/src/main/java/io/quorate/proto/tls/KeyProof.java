@@ -58,7 +58,7 @@ public record KeyProof(X509Certificate certificate) {
     String subject = authority.certificate().getSubjectX500Principal().getName();
     if (!resistsSubstitution(authority.certificate().getPublicKey())) {
       throw ErrorCode.PERMISSION_DENIED.error(
-          "only staff can register %s: its key is not ECDSA, EdDSA, or RSA with the exponent 65537"
+          "only operators can register %s: its key is not ECDSA, EdDSA, or RSA with the exponent 65537"
               .formatted(subject));
     }
     String reason = "none was given";

@@ -165,7 +165,7 @@ class EtcdctlIT {
     assertThat(etcd.owner("thief", add + " --proof " + files.resolve("app.pem")).err())
         .contains("another common name");
     assertThat(etcd.owner("thief", withKey).err()).contains("is reserved");
-    assertThat(etcd.owner("thief", withKey + " --take-over").err()).contains("only staff");
+    assertThat(etcd.owner("thief", withKey + " --take-over").err()).contains("only operators");
     assertThat(etcd.staff(add + " --tenant thief").err()).contains("is reserved");
 
     etcd.owner("holder", withKey).orFail();
@@ -205,7 +205,7 @@ class EtcdctlIT {
     Command.Ended added = etcd.owner(tenant, "etcd trust --add " + file + ".crt");
 
     assertThat(added.out() + added.err())
-        .contains(isAccepted ? "client CA  CN=etcd-ca" : "only staff can register");
+        .contains(isAccepted ? "client CA  CN=etcd-ca" : "only operators can register");
   }
 
   private static Map<String, String> certificate(String tenant) {

@@ -165,7 +165,8 @@ public record BackupActions(
   static JobPriority priority(Call<?> call, @Nullable String name) {
     JobPriority priority = JobPriorities.parse(name);
     if (priority == JobPriority.JOB_PRIORITY_HIGH && !call.caller().isStaff()) {
-      throw QuorateException.invalid("priority", "invalid priority: only staff can choose high");
+      throw QuorateException.invalid(
+          "priority", "invalid priority: only operators can choose high");
     }
     return priority;
   }

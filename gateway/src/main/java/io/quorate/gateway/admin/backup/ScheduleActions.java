@@ -111,7 +111,7 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
         && (most > BackupActions.MAX_OWNED || schedule.getKeepWithinMs() > 0)
         && !isKept(call.request().tenant(), schedule)) {
       throw QuorateException.invalid(
-          "owners can set each keep count to at most %s; only staff can set keep_within"
+          "owners can set each keep count to at most %s; only operators can set keep_within"
               .formatted(BackupActions.MAX_OWNED));
     }
     // An owner may keep a priority that staff have set.

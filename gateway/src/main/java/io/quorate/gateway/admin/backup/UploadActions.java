@@ -107,7 +107,7 @@ public record UploadActions(BackupActions backups, NodeClient nodes, AuditTrail 
     }
     if (quotaBytes > 0 && (size - FILE_OVERHEAD_BYTES) / FILE_BYTES_PER_QUOTA_BYTE > quotaBytes) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.error(
-          "the file is too large for your tenant's quota of %s bytes: ask the cluster's staff to raise it"
+          "the file is too large for your tenant's quota of %s bytes: ask an operator to raise it"
               .formatted(quotaBytes));
     }
   }

@@ -39,7 +39,8 @@ public final class Authorizer {
           case DATA_READ -> ": they grant no right to read keys";
           case DATA_WRITE -> ": they grant no right to write keys";
           case DATA_USE -> ": they grant no right to read or write keys";
-          case CLUSTER_VIEW, SNAPSHOT_CREATE -> caller.isStaff() ? "" : ": it is only for staff";
+          case CLUSTER_VIEW, SNAPSHOT_CREATE ->
+              caller.isStaff() ? "" : ": it is only for operators";
           default -> "";
         };
     throw ErrorCode.PERMISSION_DENIED.error(

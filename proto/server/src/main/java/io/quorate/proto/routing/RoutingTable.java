@@ -187,7 +187,7 @@ public final class RoutingTable {
     TenantRecord tenant = directory.find(tenantId).orElse(TenantRecord.getDefaultInstance());
     if (tenant.getSuspended() || tenant.getRemoveAtMs() > 0 || removed.contains(tenantId)) {
       throw ErrorCode.TENANT_SUSPENDED.error(
-          "the tenant is suspended; ask the cluster's staff to resume it");
+          "the tenant is suspended; ask an operator to resume it");
     }
   }
 

@@ -173,7 +173,7 @@ final class TenantReconciliation {
     includeIfChanged(WHOLE, plan().setUpdateTenant(tenant.getSettings().toBuilder().setName(name)));
     if (changes > 0 && wanted.getCallerTenantId() != 0) {
       throw ErrorCode.PERMISSION_DENIED.error(
-          "only staff can change quota, rates, history_window and etcd; leave them out, or use their current values");
+          "only operators can change quota, rates, history_window and etcd; leave them out, or use their current values");
     }
   }
 

@@ -187,7 +187,7 @@ final class TenantsAsCodeIT {
 
     assertThat(apply(owner, users, "--prune --yes").err()).contains("your own user admin");
     assertThat(apply(owner, "tenants: [{name: default, quota: {max_keys: 9}}]", "--yes").err())
-        .contains("only staff can change");
+        .contains("only operators can change");
     try (QuorateClient own = cluster.client("default")) {
       for (String other : List.of("system", "absent")) {
         assertThatThrownBy(() -> own.admin().call(put(other, "eve", null, null)))

@@ -139,12 +139,12 @@ final class UploadedRows implements BackupCheck.Inspector {
   private void requireQuota() {
     if (quota.getMaxBytes() > 0 && bytes > quota.getMaxBytes()) {
       throw ErrorCode.STORAGE_QUOTA_EXCEEDED.error(
-          "the backup has more than your tenant's quota of %s bytes: ask the cluster's staff to raise it"
+          "the backup has more than your tenant's quota of %s bytes: ask an operator to raise it"
               .formatted(quota.getMaxBytes()));
     }
     if (quota.getMaxKeys() > 0 && keys > quota.getMaxKeys()) {
       throw ErrorCode.KEY_QUOTA_EXCEEDED.error(
-          "the backup has more than your tenant's quota of %s keys: ask the cluster's staff to raise it"
+          "the backup has more than your tenant's quota of %s keys: ask an operator to raise it"
               .formatted(quota.getMaxKeys()));
     }
   }

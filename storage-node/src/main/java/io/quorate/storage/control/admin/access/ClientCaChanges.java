@@ -69,7 +69,7 @@ public final class ClientCaChanges {
       ClientCas wanted,
       CatalogTransaction catalog) {
     if (wanted.getTakeOver()) {
-      throw ErrorCode.PERMISSION_DENIED.error("only staff can take over a reserved authority");
+      throw ErrorCode.PERMISSION_DENIED.error("only operators can take over a reserved authority");
     }
     if (wanted.getProofsCount() > ClientCa.MAX_PER_TENANT) {
       throw QuorateException.invalid("give at most one proof for each authority");
@@ -99,7 +99,7 @@ public final class ClientCaChanges {
     }
     if (!takesOver) {
       throw ErrorCode.CONFLICT.error(
-          "this client CA is reserved for the tenant that has removed it; staff can move it and its clients here with quorate etcd trust --take-over");
+          "this client CA is reserved for the tenant that has removed it; an operator can move it and its clients here with quorate etcd trust --take-over");
     }
     // Each tenant's log gets a line that does not name the other.
     AuditLog.append(

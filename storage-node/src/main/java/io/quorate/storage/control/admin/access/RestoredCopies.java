@@ -52,9 +52,8 @@ public final class RestoredCopies {
             .count();
     if (kept >= most) {
       throw conflict(
-          "owners are limited to %s restored tenants, each kept for a week: ask the cluster's"
-                  .formatted(most)
-              + " staff to delete one");
+          "owners are limited to %s restored tenants, each kept for a week: ask an operator to delete one"
+              .formatted(most));
     }
     copy.setRestoredBy(source.getTenantId())
         .setExpiresAtMs(catalog.time().latestMs() + KEPT_MS)
@@ -154,7 +153,7 @@ public final class RestoredCopies {
     if (ExternalAccess.isUser(catalog.tenant(identity.tenant()).getRestoredFor())
         && !catalog.actor().getTenant().equals(Principal.SYSTEM_TENANT)) {
       throw conflict(
-          "this copy is only for the user who has restored it; ask the cluster's staff to add users");
+          "this copy is only for the user who has restored it; ask an operator to add users");
     }
   }
 }

@@ -84,7 +84,7 @@ public final class TenantLifecycle {
     TenantRecord present = catalog.tenant(name);
     checkArgument(
         present.getShards() > 0,
-        "tenant " + name + " is for the cluster's staff and can't be suspended or deleted");
+        "tenant " + name + " is for the cluster's operators and can't be suspended or deleted");
     catalog.claims().require(Claim.tenant(Use.TENANT_CHANGE, present));
     return present;
   }
