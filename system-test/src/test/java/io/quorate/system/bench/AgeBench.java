@@ -4,17 +4,14 @@ import io.quorate.system.bench.age.AgeResults;
 import io.quorate.system.bench.age.AgeRuns;
 import io.quorate.system.bench.age.Scale;
 import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 import picocli.CommandLine;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows whether costs and sizes depend on what a store once contained. */
 @CommandLine.Command(
@@ -28,9 +25,6 @@ final class AgeBench extends BenchmarkCommand {
     MIXED,
     LARGE
   }
-
-  @Mixin final ResultPage page = new ResultPage(Benchmark.PAGE);
-  @Spec CommandSpec command;
 
   @Option(
       names = "--parts",
@@ -48,7 +42,7 @@ final class AgeBench extends BenchmarkCommand {
     boolean isLevel = true;
     if (parts.contains(Part.MIXED)) {
       AgeResults results = runs.mixed();
-      publish(results);
+      report(results);
       isLevel &= results.judge();
     }
     if (parts.contains(Part.LARGE)) {
@@ -56,21 +50,18 @@ final class AgeBench extends BenchmarkCommand {
       AgeResults results = runs.queueBeside(keys);
       ResultTable table = results.table();
       table.note(ResultTable.cell("The tenant has %,d other keys.", keys));
-      System.out.println(table.text(page.caption()));
+      Benchmark.print(table);
       isLevel &= results.judge();
     }
     return isLevel || isQuick;
   }
 
-  private void publish(AgeResults results) throws IOException, InterruptedException {
+  private static void report(AgeResults results) throws IOException, InterruptedException {
+    Path chart = Distribution.find().root().resolve("system-test/target/age.svg");
+    Files.writeString(chart, results.svg());
     ResultTable table = results.table();
     table.note("The other system is " + EtcdSide.version() + ".");
-    String text = table.text(page.caption());
-    if (command.findOption("--write").<Boolean>getValue()) {
-      String image = "images/age.svg";
-      Files.writeString(Distribution.find().root().resolve("docs").resolve(image), results.svg());
-      text = "![A chart of each figure](../" + image + ")\n\n" + text;
-    }
-    page.publish("age", text);
+    table.note("A chart of each figure is in " + chart + ".");
+    Benchmark.print(table);
   }
 }
