@@ -50,10 +50,12 @@ record ColdStart(List<Figures> windows) {
             "Seconds after the start",
             "Quorate, puts/s",
             "etcd, puts/s",
-            "Ratio",
+            "Ratio to etcd's best",
             "Quorate p50 / p99, ms",
             "etcd p50 / p99, ms",
             "Share of Quorate's warm rate");
+    // etcd needs no warm-up, so its slower windows show only a slower machine.
+    double best = etcd.windows.stream().mapToDouble(Figures::perSecond).max().orElseThrow();
     for (int i = 0; i < windows.size(); i++) {
       Figures ours = windows.get(i);
       Figures theirs = etcd.windows.get(i);
@@ -61,7 +63,7 @@ record ColdStart(List<Figures> windows) {
           label(i),
           ours.rate(),
           theirs.rate(),
-          cell("%.1f ×", ours.perSecond() / theirs.perSecond()),
+          cell("%.1f ×", ours.perSecond() / best),
           ours.latency(),
           theirs.latency(),
           cell("%.0f%%", 100 * ours.perSecond() / warm.median().perSecond())

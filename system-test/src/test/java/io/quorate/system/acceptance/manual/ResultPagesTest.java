@@ -37,6 +37,13 @@ final class ResultPagesTest {
         .matches("Measured on \\S+ with `system-test/fault soak --minutes 5`, on \\d+ cores.*");
   }
 
+  @Test
+  void theReadmeRepeatsTheRatesOfTheBenchmarks() throws IOException {
+    List<String> rows = page("../README.md").lines().filter(line -> line.contains("% |")).toList();
+    assertThat(rows).isNotEmpty();
+    assertThat(page("internals/BENCHMARKS.md")).contains(rows);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"internals/BENCHMARKS.md", "internals/RELIABILITY.md"})
   void pagesHaveNoTargetsVerdictsOrSeeds(String name) throws IOException {
