@@ -63,6 +63,9 @@ public final class CatalogClient {
   private static final long CHANGE_TIMEOUT_MS = 10_000;
   private static final long SIGN_IN_TIMEOUT_MS = 2_000;
 
+  /** Generating an RSA key takes a random time, on a busy machine sometimes over ten seconds. */
+  private static final long ROTATION_TIMEOUT_MS = 60_000;
+
   /** A large backup takes minutes to delete. */
   private static final long BACKUP_TIMEOUT_MS = 600_000;
 
@@ -400,6 +403,7 @@ public final class CatalogClient {
   }
 
   private Future<CatalogChanged> once(CatalogChange change) {
-    return calls.ask(new Asked<>(Methods.CATALOG_CHANGE, change, CHANGE_TIMEOUT_MS, false));
+    long timeoutMs = change.hasRotateSigningKey() ? ROTATION_TIMEOUT_MS : CHANGE_TIMEOUT_MS;
+    return calls.ask(new Asked<>(Methods.CATALOG_CHANGE, change, timeoutMs, false));
   }
 }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.RotateSigningKeyRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
@@ -17,7 +20,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class CatalogClientTest {
-  private record Call(String nodeId, Promise<?> reply) {}
+  private record Call(String nodeId, Promise<?> reply, long timeoutMs) {}
 
   private final Queue<Call> calls = new ArrayDeque<>();
   private final CatalogClient client =
@@ -27,7 +30,7 @@ final class CatalogClientTest {
             public <Q, R> Future<R> call(
                 String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
               Promise<R> reply = Promise.promise();
-              calls.add(new Call(nodeId, reply));
+              calls.add(new Call(nodeId, reply, timeoutMs));
               return reply.future();
             }
           },
@@ -60,6 +63,17 @@ final class CatalogClientTest {
     replyAtN2(reply -> reply.fail(ErrorCode.OVERLOADED.error("queue full")));
 
     assertThat(read.cause()).hasMessageContaining("queue full");
+  }
+
+  @Test
+  void aRotationHasTimeToGenerateItsKey() {
+    var unused =
+        client.change(
+            Actor.getDefaultInstance(),
+            CatalogChange.newBuilder()
+                .setRotateSigningKey(RotateSigningKeyRequest.getDefaultInstance()));
+
+    assertThat(calls.remove().timeoutMs()).isGreaterThanOrEqualTo(60_000);
   }
 
   private void replyAtN2(Consumer<Promise<?>> leader) {

@@ -1,5 +1,6 @@
 package io.quorate.storage.node;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.NodeState;
@@ -31,6 +32,7 @@ import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.autopilot.NodeDemand;
 import io.quorate.storage.control.catalog.CatalogService;
+import io.quorate.storage.control.catalog.SigningKeyGeneration;
 import io.quorate.storage.control.controller.ClusterObserver;
 import io.quorate.storage.control.controller.ExpiringApiKeys;
 import io.quorate.storage.control.controller.LeaderSpreader;
@@ -62,6 +64,7 @@ import io.quorate.storage.service.internal.AutopilotService;
 import io.quorate.storage.service.machine.MachineService;
 import java.util.Comparator;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
 /**
@@ -148,6 +151,8 @@ final class ControllerWiring {
             network.addresses::allNodeIds);
     this.recoveries = new RecoveryGate(process.nodeId, quorums, floors, electionTimeoutMs);
     catalog.prepareBy(new RecoveryAdmission(quorums, electionTimeoutMs));
+    ThreadFactory keyThreads = new DefaultThreadFactory("signing-key", true);
+    catalog.prepareBy(new SigningKeyGeneration(task -> keyThreads.newThread(task).start()));
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, quorums, electionTimeoutMs);
     this.observer =

@@ -42,7 +42,7 @@ public final class SigningKeys {
   }
 
   /** Returns the key encrypted under the current master key. */
-  static SigningKeyRecord sealed(SigningKeyRecord key, MasterKeys masterKeys) {
+  public static SigningKeyRecord sealed(SigningKeyRecord key, MasterKeys masterKeys) {
     String name = CatalogKeys.signingKey(key.getKeyId());
     byte[] secret =
         key.getSealedPrivateKey().isEmpty()

@@ -37,7 +37,7 @@ import java.util.Optional;
 
 /**
  * Turns a requested change into a transaction on the catalog. A rejected change writes only its
- * audit line. The gateway has authorized the caller. Pure, except for the keys that it generates.
+ * audit line. The gateway has authorized the caller. Pure, except for random tokens and nonces.
  *
  * @param historyMs how long the cluster keeps history
  * @param masterKeys the keys that encrypt secrets in the catalog

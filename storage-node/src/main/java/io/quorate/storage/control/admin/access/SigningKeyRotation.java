@@ -55,8 +55,15 @@ public final class SigningKeyRotation {
               + MAX_KEYS
               + " signing keys is reached; retry when the tokens of the oldest have expired");
     }
+    if (!request.hasKey()) {
+      throw invalid("the rotation has no key");
+    }
     SigningKeyRecord key =
-        SigningKeys.generate(catalog.nowMs(), masterKeys).toBuilder()
+        masterKeys
+            .map(keys -> SigningKeys.sealed(request.getKey(), keys))
+            .orElse(request.getKey())
+            .toBuilder()
+            .setCreatedAtMs(catalog.nowMs())
             .setSignsFromMs(catalog.nowMs() + publishMs)
             .setRevokesOlder(request.getRevokeOlder())
             .build();

@@ -9,11 +9,15 @@ import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.cluster.catalog.SigningKeys;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SigningKeyRotationTest {
+  private static final SigningKeyRecord KEY = SigningKeys.generate(0, Optional.empty());
+
   private final MasterKeySource masterKeys = MasterKeySource.text(MasterKeys.newKey());
   private final Administration administration = new Administration(600_000, masterKeys, 1);
   private final MapCatalog catalog = new MapCatalog();
@@ -23,7 +27,8 @@ class SigningKeyRotationTest {
         .change(
             administration,
             CatalogChange.newBuilder()
-                .setRotateSigningKey(RotateSigningKeyRequest.newBuilder().setPublishMs(publishMs))
+                .setRotateSigningKey(
+                    RotateSigningKeyRequest.newBuilder().setPublishMs(publishMs).setKey(KEY))
                 .build())
         .getSigningKey();
   }
@@ -32,13 +37,15 @@ class SigningKeyRotationTest {
   void aNewKeyIsPublishedBeforeItSigns() throws Exception {
     SigningKeyRecord told = rotate(0);
     assertThat(told.getSignsFromMs()).isEqualTo(MapCatalog.NOW_MS + 600_000);
+    assertThat(told.getCreatedAtMs()).isEqualTo(MapCatalog.NOW_MS);
+    assertThat(told.getPublicKey()).isEqualTo(KEY.getPublicKey());
     assertThat(told.getPrivateKey()).isEmpty();
 
     String name = CatalogKeys.signingKey(told.getKeyId());
     SigningKeyRecord kept = SigningKeyRecord.parseFrom(catalog.get(name).orElseThrow().value());
     assertThat(kept.getPrivateKey()).isEmpty();
     assertThat(masterKeys.keys().orElseThrow().open(name, kept.getSealedPrivateKey().toByteArray()))
-        .isNotEmpty();
+        .isEqualTo(KEY.getPrivateKey().toByteArray());
     assertThat(catalog.audit())
         .singleElement()
         .matches(line -> line.getTarget().equals("signing-key/" + told.getKeyId()));

@@ -1,0 +1,48 @@
+package io.quorate.storage.control.catalog;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.cluster.catalog.SigningKeys;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * Generates the key of a rotation before the change is queued. The search for primes can take
+ * seconds, and sign-ins would wait behind it in the queue. Thread-safe.
+ */
+public final class SigningKeyGeneration implements CatalogService.Preparation {
+  private final Executor worker;
+  private final AtomicBoolean isGenerating = new AtomicBoolean();
+
+  /** Creates a preparation that gives the worker one task at a time. */
+  public SigningKeyGeneration(Executor worker) {
+    this.worker = worker;
+  }
+
+  @Override
+  public CompletionStage<CatalogChange> prepare(
+      CatalogChange change, Function<CatalogChange, CompletionStage<CatalogChanged>> submit) {
+    if (!change.hasRotateSigningKey()) {
+      return CompletableFuture.completedStage(change);
+    }
+    if (isGenerating.getAndSet(true)) {
+      return CompletableFuture.failedStage(
+          ErrorCode.CONFLICT.error(
+              "a key rotation is already in progress; its key is being generated"));
+    }
+    return CompletableFuture.supplyAsync(() -> withKey(change), worker)
+        .whenComplete((prepared, error) -> isGenerating.set(false));
+  }
+
+  /** The decision sets the key's times, and encrypts it. */
+  private static CatalogChange withKey(CatalogChange change) {
+    CatalogChange.Builder prepared = change.toBuilder();
+    prepared.getRotateSigningKeyBuilder().setKey(SigningKeys.generate(0, Optional.empty()));
+    return prepared.build();
+  }
+}

@@ -1,0 +1,45 @@
+package io.quorate.storage.control.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.RotateSigningKeyRequest;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class SigningKeyGenerationTest {
+  private static final CatalogChange ROTATION =
+      CatalogChange.newBuilder()
+          .setRotateSigningKey(RotateSigningKeyRequest.newBuilder().setRevokeOlder(true))
+          .build();
+
+  private final Queue<Runnable> worker = new ArrayDeque<>();
+  private final SigningKeyGeneration generation = new SigningKeyGeneration(worker::add);
+
+  private CompletableFuture<CatalogChange> prepare(CatalogChange change) {
+    return generation
+        .prepare(change, other -> CompletableFuture.failedStage(new AssertionError(other)))
+        .toCompletableFuture();
+  }
+
+  @Test
+  void onlyAnotherRotationIsAffectedWhileAKeyIsGenerated() {
+    CompletableFuture<CatalogChange> rotation = prepare(ROTATION);
+
+    CatalogChange other = CatalogChange.getDefaultInstance();
+    assertThat(prepare(other)).isCompletedWithValue(other);
+    assertThatThrownBy(prepare(ROTATION)::join).hasMessageContaining("already in progress");
+    assertThat(rotation).isNotDone();
+
+    worker.remove().run();
+    RotateSigningKeyRequest prepared = rotation.join().getRotateSigningKey();
+    assertThat(prepared.getKey().getPrivateKey()).isNotEmpty();
+    assertThat(prepared.getRevokeOlder()).isTrue();
+
+    assertThat(prepare(ROTATION)).isNotDone();
+    assertThat(worker).hasSize(1);
+  }
+}
