@@ -54,6 +54,8 @@ public final class SigningKeyCommand extends CommandGroup {
                   "After a leak: delete the old keys when the new one signs. All users have to log in"
                       + " again.")
           boolean revokeOld) {
+    // The gateway waits a minute for the key's generation, and one attempt gets half of the time.
+    options.defaultTimeout(130);
     options.print(
         options.admin().rotateSigningKey(publishFor, revokeOld),
         key -> key.keyId() + " signs from " + key.signsFrom());

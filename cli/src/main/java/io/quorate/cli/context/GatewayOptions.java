@@ -32,6 +32,13 @@ public class GatewayOptions extends ShellCommand {
     return client(Audience.STAFF).admin();
   }
 
+  /** Sets the deadline of requests, unless --timeout was given. */
+  public void defaultTimeout(int seconds) {
+    if (connection.timeoutSeconds == null) {
+      connection.timeoutSeconds = seconds;
+    }
+  }
+
   /**
    * For a request that reads all data: raises a given --timeout, and otherwise waits as long as the
    * gateway does.

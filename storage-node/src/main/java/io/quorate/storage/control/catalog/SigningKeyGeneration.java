@@ -2,7 +2,6 @@ package io.quorate.storage.control.catalog;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.cluster.catalog.SigningKeys;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +30,14 @@ public final class SigningKeyGeneration implements CatalogService.Preparation {
       return CompletableFuture.completedStage(change);
     }
     if (isGenerating.getAndSet(true)) {
-      return CompletableFuture.failedStage(
-          ErrorCode.CONFLICT.error(
-              "a key rotation is already in progress; its key is being generated"));
+      // The decision rejects a rotation without a key, and writes that to the audit log.
+      CatalogChange.Builder withoutKey = change.toBuilder();
+      withoutKey.getRotateSigningKeyBuilder().clearKey();
+      return CompletableFuture.completedStage(withoutKey.build());
     }
-    return CompletableFuture.supplyAsync(() -> withKey(change), worker)
+    // Unlike supplyAsync, this also completes if the worker rejects the task.
+    return CompletableFuture.completedStage(change)
+        .thenApplyAsync(SigningKeyGeneration::withKey, worker)
         .whenComplete((prepared, error) -> isGenerating.set(false));
   }
 

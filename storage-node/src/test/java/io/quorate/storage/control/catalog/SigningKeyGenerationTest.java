@@ -1,7 +1,6 @@
 package io.quorate.storage.control.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
@@ -17,7 +16,15 @@ final class SigningKeyGenerationTest {
           .build();
 
   private final Queue<Runnable> worker = new ArrayDeque<>();
-  private final SigningKeyGeneration generation = new SigningKeyGeneration(worker::add);
+  private boolean canStartThreads = true;
+  private final SigningKeyGeneration generation =
+      new SigningKeyGeneration(
+          task -> {
+            if (!canStartThreads) {
+              throw new OutOfMemoryError("unable to create native thread");
+            }
+            worker.add(task);
+          });
 
   private CompletableFuture<CatalogChange> prepare(CatalogChange change) {
     return generation
@@ -31,7 +38,7 @@ final class SigningKeyGenerationTest {
 
     CatalogChange other = CatalogChange.getDefaultInstance();
     assertThat(prepare(other)).isCompletedWithValue(other);
-    assertThatThrownBy(prepare(ROTATION)::join).hasMessageContaining("already in progress");
+    assertThat(prepare(ROTATION)).isCompletedWithValue(ROTATION);
     assertThat(rotation).isNotDone();
 
     worker.remove().run();
@@ -39,6 +46,16 @@ final class SigningKeyGenerationTest {
     assertThat(prepared.getKey().getPrivateKey()).isNotEmpty();
     assertThat(prepared.getRevokeOlder()).isTrue();
 
+    assertThat(prepare(ROTATION)).isNotDone();
+    assertThat(worker).hasSize(1);
+  }
+
+  @Test
+  void aThreadThatDoesNotStartBlocksNoLaterRotation() {
+    canStartThreads = false;
+    assertThat(prepare(ROTATION)).isCompletedExceptionally();
+
+    canStartThreads = true;
     assertThat(prepare(ROTATION)).isNotDone();
     assertThat(worker).hasSize(1);
   }

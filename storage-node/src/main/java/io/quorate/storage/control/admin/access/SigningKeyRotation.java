@@ -56,7 +56,7 @@ public final class SigningKeyRotation {
               + " signing keys is reached; retry when the tokens of the oldest have expired");
     }
     if (!request.hasKey()) {
-      throw invalid("the rotation has no key");
+      throw conflict("a key rotation is already in progress; its key is being generated");
     }
     SigningKeyRecord key =
         masterKeys

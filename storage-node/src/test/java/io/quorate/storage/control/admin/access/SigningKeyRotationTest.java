@@ -52,6 +52,20 @@ class SigningKeyRotationTest {
   }
 
   @Test
+  void aRotationDuringAnothersGenerationIsRejectedAndAudited() {
+    CatalogChange withoutKey =
+        CatalogChange.newBuilder()
+            .setRotateSigningKey(RotateSigningKeyRequest.getDefaultInstance())
+            .build();
+
+    assertThatThrownBy(() -> catalog.change(administration, withoutKey))
+        .hasMessageContaining("rotation is already in progress");
+    assertThat(catalog.audit())
+        .singleElement()
+        .matches(line -> line.getResult().equals("conflict"));
+  }
+
+  @Test
   void oneAfterTheOther() {
     var unused = rotate(1_000);
     assertThatThrownBy(() -> rotate(1_000)).hasMessageContaining("rotation is already in progress");
