@@ -47,7 +47,7 @@ final class MoveFaultIT {
     KILL_META
   }
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Long.getLong("fault.seed", System.nanoTime());
   private final Random random = new Random(seed);
   @AutoClose private DevCluster cluster;
   @AutoClose private Moves moves;
