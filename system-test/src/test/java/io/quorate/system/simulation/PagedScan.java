@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A scan whose pages go to random gateways. Its rows are compared with the reference model. */
@@ -134,6 +135,22 @@ final class PagedScan {
     return client.cluster().reference(group).state().ownedSince(place, revision);
   }
 
+  /** Counts the shards that had never had an owner at a past position, and therefore no keys. */
+  private long unassignedShards(Map<String, Long> read) {
+    if (past.isEmpty()) {
+      return 0;
+    }
+    Map<String, Long> all = new TreeMap<>(past);
+    all.putAll(read);
+    return IntStream.range(0, Catalog.SHARDS)
+        .mapToObj(shard -> new Place(client.tenantId(), shard))
+        .filter(
+            place ->
+                all.entrySet().stream()
+                    .allMatch(group -> ownedSince(place, group.getKey(), group.getValue()) == 0))
+        .count();
+  }
+
   private void judge(Map<String, Long> pageRevisions, boolean more) {
     Map<String, Long> first = revisions == null ? pageRevisions : revisions;
     boolean isFirst = revisions == null;
@@ -173,7 +190,7 @@ final class PagedScan {
     Comparator<Row> order = Comparator.comparing(Row::key);
     expected.sort(range.reverse() ? order.reversed() : order);
     boolean fits =
-        owned == Catalog.SHARDS
+        owned + unassignedShards(first) == Catalog.SHARDS
             && first.equals(pageRevisions)
             && rows.size() <= expected.size()
             && rows.equals(expected.subList(0, rows.size()))
@@ -181,7 +198,10 @@ final class PagedScan {
     world.require(
         fits,
         Invariant.SCAN_IS_ONE_REVISION,
-        () -> "at " + first + ", then " + pageRevisions + ": " + rows + " instead of " + expected);
+        () ->
+            "at %s, then %s, with the shards %s: %s%s instead of %s"
+                .formatted(
+                    first, pageRevisions, position, rows, more ? " and more" : "", expected));
     if (isFirst) {
       client.cluster().serial().judgeScan(client.tenantId(), prefix, position, calledNanos);
       if (first.entrySet().stream()
