@@ -10,6 +10,7 @@ import io.quorate.system.fault.inject.FaultKind;
 import io.quorate.system.fault.transaction.BankCopies.Backup;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Part;
 import io.quorate.system.harness.net.FaultTools;
 import io.quorate.system.harness.net.NetworkedCluster;
 import io.quorate.system.move.Moves;
@@ -40,7 +41,8 @@ import org.junit.jupiter.api.Timeout;
  * <p>The test ends after {@code -Dtransactions.rounds} (4) rounds, once {@code
  * -Dtransactions.count} (500) list-append transactions have committed in several groups. After each
  * fault, {@code -Dtransactions.calm} (100) transfers are applied. {@code -Dtransactions.loads} (1)
- * sets of clients append to lists of their own. {@code -Dfault.seed=N} replays the choices.
+ * sets of clients append to lists of their own. {@code -Dfault.seed=N} replays the choices. Each
+ * {@link Part} has its share of the rounds and of the count.
  */
 @LongTest
 final class TransactionFaultIT {
@@ -103,12 +105,15 @@ final class TransactionFaultIT {
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void historiesHaveNoAnomalyAndTransfersKeepTheirTotal() throws Exception {
+    Part part = Part.selected();
     long spanning = 0;
-    for (int round = 0; round < ROUNDS || spanning < COUNT; round++) {
+    for (int round = part.number() - 1;
+        round < ROUNDS || spanning * part.count() < COUNT;
+        round += part.count()) {
       long inRound = run(SEED + round);
       assertThat(inRound).as("transactions over several groups in a round").isPositive();
       spanning += inRound;
-      System.out.printf("%s rounds: %s transactions over several groups%n", round + 1, spanning);
+      System.out.printf("round %s: %s transactions over several groups so far%n", round, spanning);
     }
 
     TransactionCalls.deleteUnlocked(endpoints, Bank.PREFIX);
