@@ -103,19 +103,18 @@ record_result() {
 
 # Runs the checks on standard input that have no result yet, or with "retry" all that have not passed.
 run_checks() {
-  local pids=() running=() programs=() files=() began=() words others
+  local pids=() running=() programs=() files=() began=() words kind
   trap 'exit 130' INT
   while read -ra words; do
     case $(result_of "${words[0]}") in
       passed*) continue ;;
       failed*) [ -n "$retry" ] || continue ;;
     esac
-    others=0
-    if [ "${words[2]}" = junit ] && ! needs_idle_machine "${words[4]}"; then others=$((jobs - 1)); fi
-    await_at_most $others record_result
+    kind=alone
+    if [ "${words[2]}" = junit ]; then kind=$(kind_of "${words[4]}"); fi
+    await_turn "$kind" record_result
     if [ -n "$minutes" ] && ((SECONDS >= minutes * 60)); then break; fi
     start_check "${words[0]}" "${words[@]:2}"
-    await_at_most $others record_result
   done
   await_at_most 0 record_result
 }

@@ -10,8 +10,14 @@ classes_of() { sed -E 's#/src/test/java/# #; s#\.java$##' | awk '{ gsub("/", "."
 # Prints the test sources that have a line which matches $1.
 sources_with() { test_sources | xargs grep -rlE --include='*.java' "$1" | LC_ALL=C sort; }
 
-# Succeeds for a class that measures.
-needs_idle_machine() { [[ $1 = *.OperationCostIT ]]; }
+# Prints the kind of the test $1. Only tests of one kind run at the same time.
+kind_of() {
+  case ${1%#*} in
+    *.OperationCostIT) echo alone ;; # It measures.
+    *.acceptance.ui.*) echo browser ;; # Chromium aborts its requests when another test adds or removes a network.
+    *) echo other ;;
+  esac
+}
 
 # Prints the lowest number that no running job has.
 free_job() {
@@ -64,18 +70,21 @@ await_at_most() {
   done
 }
 
+# Waits until a test of the kind $1 may start, and calls the function $2 for each job that ends.
+await_turn() {
+  if [[ $1 != alone && $1 = "${running_kind:-}" ]]; then await_at_most $((jobs - 1)) "$2"; else await_at_most 0 "$2"; fi
+  running_kind=$1
+}
+
 # Runs the tests on standard input, each a module and a CLASS or CLASS#METHOD. Fails if one fails, or if all are skipped.
 # Usage: run_batch JOBS DEFAULT_MINUTES [OPTION]...
 run_batch() {
-  local jobs=$1 pids=() running=() began=() failed=() skipped=() passed=0 module test others
+  local jobs=$1 pids=() running=() began=() failed=() skipped=() passed=0 module test
   mkdir -p "$logs"
   trap 'exit 130' INT
   while read -r module test; do
-    others=$((jobs - 1))
-    if needs_idle_machine "$test"; then others=0; fi
-    await_at_most $others report
+    await_turn "$(kind_of "$test")" report
     start_test "$module" "$test" "${deadline:-$(($2 * jobs))}" "${@:3}"
-    await_at_most $others report
   done
   await_at_most 0 report
   [ ${#skipped[@]} = 0 ] || echo "These have skipped tests: ${skipped[*]}"

@@ -6,6 +6,7 @@ import io.quorate.system.harness.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +17,7 @@ final class SuitesTest {
       """
       #!/bin/sh
       case $4 in
-        passes) echo '[  2 tests successful ]' ;;
+        *passes) echo '[  2 tests successful ]' ;;
         skips) echo '[  0 tests successful ]'; echo '[  1 tests aborted ]' ;;
         hangs) echo '[  1 tests successful ]'; exit 124 ;;
       esac
@@ -73,11 +74,41 @@ final class SuitesTest {
         .contains("These have skipped tests: skips", "2 tests passed");
   }
 
+  @Test
+  void aBrowserTestRunsOnlyBesideOtherBrowserTests() throws Exception {
+    String out =
+        batch(3, "a.passes", "a.acceptance.ui.passes", "b.acceptance.ui.passes", "b.passes")
+            .orFail()
+            .out();
+
+    assertThat(startsAndEnds(out)).isEqualTo("()(())()");
+  }
+
+  @Test
+  void aTestThatMeasuresRunsAlone() throws Exception {
+    String out =
+        batch(3, "a.passes", "a.OperationCostIT#passes", "b.passes", "c.passes").orFail().out();
+
+    assertThat(startsAndEnds(out)).isEqualTo("()()(())");
+  }
+
+  /** Returns an opening bracket for each start of a test, and a closing one for each pass. */
+  private static String startsAndEnds(String out) {
+    return out.lines()
+        .filter(line -> line.contains("passes: "))
+        .map(line -> line.contains(": running") ? "(" : ")")
+        .collect(Collectors.joining());
+  }
+
   private Command.Ended batch(String... tests) throws Exception {
+    return batch(1, tests);
+  }
+
+  private Command.Ended batch(int jobs, String... tests) throws Exception {
     Path junit = Files.writeString(directory.resolve("junit"), FAKE_JUNIT);
     return run(
-        "junit='%s' logs='%s'; chmod +x \"$junit\"; printf 'module %%s\\n' %s | run_batch 1 1"
-            .formatted(junit, directory, String.join(" ", tests)));
+        "junit='%s' logs='%s'; chmod +x \"$junit\"; printf 'module %%s\\n' %s | run_batch %d 1"
+            .formatted(junit, directory, String.join(" ", tests), jobs));
   }
 
   private Command.Ended run(String code) throws Exception {
