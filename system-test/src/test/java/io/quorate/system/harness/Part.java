@@ -5,8 +5,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The share of a long test's cases that one run has. {@code -Dpart=2 -Dparts=3} selects every third
- * case, beginning with the second. By default, a run has all cases.
+ * The share of a long test's cases that one run has. {@code -Dpart=2 -Dparts=3} selects the second
+ * of three parts. By default, a run has all cases.
  */
 public record Part(int number, int count) {
   public static final Part WHOLE = new Part(1, 1);
@@ -21,16 +21,27 @@ public record Part(int number, int count) {
     return new Part(Integer.getInteger("part", 1), Integer.getInteger("parts", 1));
   }
 
+  /** Deals the cases out in turn, so that similar ones are spread over the parts. */
   public <T> List<T> of(List<T> cases) {
-    if (cases.size() < count) {
-      throw new IllegalArgumentException(cases.size() + " cases can't fill " + count + " parts");
-    }
+    requireEnough(cases.size());
     return IntStream.iterate(number - 1, i -> i < cases.size(), i -> i + count)
         .mapToObj(cases::get)
         .toList();
   }
 
+  /**
+   * Returns consecutive seeds, because a simulation chooses its features by a seed's remainders.
+   */
   public List<Long> ofSeeds(long first, long seeds) {
-    return of(LongStream.range(first, first + seeds).boxed().toList());
+    requireEnough(seeds);
+    return LongStream.range(first + seeds * (number - 1) / count, first + seeds * number / count)
+        .boxed()
+        .toList();
+  }
+
+  private void requireEnough(long cases) {
+    if (cases < count) {
+      throw new IllegalArgumentException(cases + " cases can't fill " + count + " parts");
+    }
   }
 }
