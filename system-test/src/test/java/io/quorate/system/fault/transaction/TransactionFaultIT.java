@@ -106,11 +106,11 @@ final class TransactionFaultIT {
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void historiesHaveNoAnomalyAndTransfersKeepTheirTotal() throws Exception {
     Part part = Part.selected();
+    // The seeds are consecutive, because their remainders choose the fault, the move and the copy.
+    long firstSeed = SEED + (part.number() - 1) * 1_000L;
     long spanning = 0;
-    for (int round = part.number() - 1;
-        round < ROUNDS || spanning * part.count() < COUNT;
-        round += part.count()) {
-      long inRound = run(SEED + round);
+    for (int round = 0; round * part.count() < ROUNDS || spanning * part.count() < COUNT; round++) {
+      long inRound = run(firstSeed + round);
       assertThat(inRound).as("transactions over several groups in a round").isPositive();
       spanning += inRound;
       System.out.printf("round %s: %s transactions over several groups so far%n", round, spanning);
