@@ -107,7 +107,7 @@ final class SuitesTest {
   private Command.Ended batch(int jobs, String... tests) throws Exception {
     Path junit = Files.writeString(directory.resolve("junit"), FAKE_JUNIT);
     return run(
-        "junit='%s' logs='%s'; chmod +x \"$junit\"; printf 'module %%s\\n' %s | run_batch %d 1"
+        "junit='%s' logs='%s'; chmod +x \"$junit\"; printf 'module %%s\\n' %s | run_batch %s 1"
             .formatted(junit, directory, String.join(" ", tests), jobs));
   }
 
