@@ -132,6 +132,10 @@ final class ReferenceMoves {
           isDecision
               ? MOVE_PHASE_KEEPING
               : command.hasBeginExport() ? MOVE_PHASE_EXPORTING : MOVE_PHASE_IMPORTING;
+      if (isDecision) {
+        // Every decision does this, even that of a move which never began here.
+        state.resumeExpiry(move.getTenantId());
+      }
     } else if (move.getMoveId() < last.move.getMoveId()
         || ((command.hasFreeze() || command.getStage().getLast())
             && state.commits.has(move.getTenantId()))) {
