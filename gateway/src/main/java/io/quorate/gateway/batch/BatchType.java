@@ -2,6 +2,7 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.metrics.BatchKind;
 import io.quorate.gateway.metrics.QueueKind;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.Reply;
@@ -74,6 +75,9 @@ interface BatchType<O, R> {
 
   /** The error with which the group rejected one operation; null if it did not reject it. */
   @Nullable ErrorCode refusal(R result);
+
+  /** The result of an operation that needs a lost shard of its tenant; null if it needs none. */
+  @Nullable R refusalOfLostShard(TenantRecord tenant, O operation);
 
   /**
    * Whether an operation may be resent when its batch was lost. A write without a request id may

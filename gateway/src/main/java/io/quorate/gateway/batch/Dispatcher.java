@@ -6,6 +6,7 @@ import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.fair.WorkEstimates;
@@ -383,6 +384,17 @@ public final class Dispatcher {
   /** Queues an operation for the next batch to a group, once its tenant's load limits admit it. */
   private <O, R> Future<R> submit(
       GroupRoute route, BatchType<O, R> type, PendingOperation<O, R> pending) {
+    // A node checks this too, but only once it has the catalog, and it can lead a group before.
+    TenantRecord tenant =
+        routing()
+            .table()
+            .directory()
+            .find(pending.tenantId)
+            .orElse(TenantRecord.getDefaultInstance());
+    R lost = type.refusalOfLostShard(tenant, pending.operation);
+    if (lost != null) {
+      return Future.succeededFuture(lost);
+    }
     sweeps.arm();
     QuorateException refusal =
         load.enter(

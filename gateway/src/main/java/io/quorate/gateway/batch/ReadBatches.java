@@ -1,6 +1,8 @@
 package io.quorate.gateway.batch;
 
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.CallFrames;
@@ -165,6 +167,13 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   @Override
   public @Nullable ErrorCode refusal(ReadResult result) {
     return result instanceof ReadResult.Refused refused ? refused.code() : null;
+  }
+
+  @Override
+  public @Nullable ReadResult refusalOfLostShard(TenantRecord tenant, ReadOperation operation) {
+    return LostShards.areNeeded(tenant, operation)
+        ? new ReadResult.Refused(ErrorCode.SHARD_LOST, "")
+        : null;
   }
 
   @Override

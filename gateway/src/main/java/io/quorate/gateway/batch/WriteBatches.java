@@ -1,6 +1,8 @@
 package io.quorate.gateway.batch;
 
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.CallFrames;
@@ -94,6 +96,13 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
   }
 
   /** The group deduplicates a write with a request id and returns the original result. */
+  @Override
+  public @Nullable Outcome refusalOfLostShard(TenantRecord tenant, Operation operation) {
+    return LostShards.areNeeded(tenant, operation)
+        ? new Outcome.Refused(ErrorCode.SHARD_LOST)
+        : null;
+  }
+
   @Override
   public boolean repeatable(Operation operation) {
     return operation instanceof Operation.Idempotent;

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
@@ -40,6 +41,12 @@ public final class MovedRoutes {
             .build();
     List<ShardRangeRecord> routes = MoveWorks.rerouted(view.getRoutesList(), first, last, handover);
     view.setEpoch(handover.getEpoch()).clearRoutes().addAllRoutes(routes);
+    return this;
+  }
+
+  /** Marks a shard as lost by a recovery. */
+  public MovedRoutes lose(int shard) {
+    view.setTenants(0, LostShards.with(view.getTenants(0), shard, shard, true));
     return this;
   }
 

@@ -5,9 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.Finding;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Reply;
 import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.testreport.SlowTest;
@@ -94,6 +103,51 @@ class StaleCatalogTest {
                       BackupRequest.newBuilder().setBackupId(backup).build()))
           .hasMessageContaining("stale");
     }
+  }
+
+  /** After a restart of all nodes, a group may elect its leader before meta does. */
+  @Test
+  void aLeaderWithoutACatalogServesOrAsksForARetry(@TempDir Path directory) {
+    try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1).patient()) {
+      ClusterOperator operator = new ClusterOperator(cluster);
+      cluster.startAndAwaitReady();
+      operator.setVoters("g1", List.of("n3"));
+      operator.put("before");
+      CatalogView view = cluster.catalog("n3");
+      int tenantId = view.getRoutes(0).getTenantId();
+      byte[] key = {1};
+      int shard = RoutingTable.of(view).tenant(tenantId).shardOf(key);
+      Operation plain =
+          new Operation.Put(tenantId, shard, view.getEpoch(), Condition.ALWAYS, key, key);
+      Txn update = new Txn(List.of(), List.of(new TxnStep.Update(key, key, null)), List.of());
+      Operation ofEtcd = new Operation.Transact(tenantId, shard, view.getEpoch(), update);
+
+      cluster.stopAll();
+      cluster.start("n3");
+
+      assertThat(write(cluster, plain)).isNotInstanceOf(Outcome.Refused.class);
+      assertThat(write(cluster, ofEtcd)).isEqualTo(new Outcome.Refused(ErrorCode.UNAVAILABLE));
+
+      cluster.start("n1");
+
+      TestCluster.eventually(
+          20_000,
+          "write with a catalog",
+          () -> assertThat(write(cluster, ofEtcd)).isNotInstanceOf(Outcome.Refused.class));
+    }
+  }
+
+  /** Writes at n3 as a gateway does, as soon as that node leads g1. */
+  private static Outcome write(TestCluster cluster, Operation operation) {
+    GroupCalls calls = new GroupCalls(cluster.calls(), cluster.addressOf("n3"));
+    return TestCluster.eventually(
+        20_000,
+        "result of a write",
+        () -> {
+          Reply<Outcome> reply = calls.write("g1", operation);
+          assertThat(reply).isInstanceOf(Reply.Results.class);
+          return ((Reply.Results<Outcome>) reply).results().get(0);
+        });
   }
 
   private static void requireFollowerIsConfirmed(TestCluster cluster) {

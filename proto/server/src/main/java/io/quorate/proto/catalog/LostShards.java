@@ -2,6 +2,11 @@ package io.quorate.proto.catalog;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.op.LeaseIds;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadRoutes;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.StringJoiner;
 
@@ -22,6 +27,28 @@ public final class LostShards {
     return shard >= 0
         && shard / Byte.SIZE < bits.size()
         && (bits.byteAt(shard / Byte.SIZE) & (1 << (shard % Byte.SIZE))) != 0;
+  }
+
+  /** Whether a read of the tenant needs one of them. */
+  public static boolean areNeeded(TenantRecord tenant, ReadOperation read) {
+    return isDamaged(tenant)
+        && !(read.plain() instanceof ReadOperation.OfLeases)
+        && Arrays.stream(ReadRoutes.shards(read)).anyMatch(shard -> contains(tenant, shard));
+  }
+
+  /** Whether a write of the tenant needs one of them. */
+  public static boolean areNeeded(TenantRecord tenant, Operation write) {
+    if (!isDamaged(tenant)) {
+      return false;
+    }
+    return write.plain() instanceof Operation.TransactShards several
+        ? several.shards().stream().anyMatch(shard -> contains(tenant, shard))
+        : contains(tenant, write.shard()) && !isOfWholeGroup(write);
+  }
+
+  /** A lease of all shards only names one to address the group, and holds keys of intact ones. */
+  private static boolean isOfWholeGroup(Operation write) {
+    return write.plain() instanceof Operation.OfLease lease && !LeaseIds.isOfShard(lease.leaseId());
   }
 
   /** The tenant with a range of shards marked as lost, or no longer. */

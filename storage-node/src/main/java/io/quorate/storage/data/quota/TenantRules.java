@@ -8,12 +8,10 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
-import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StateView;
@@ -21,7 +19,6 @@ import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.apply.state.UsageShare;
 import io.quorate.storage.data.group.Admission;
-import java.util.Arrays;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +39,7 @@ public final class TenantRules implements Admission {
 
   private final UsageLedger ledger;
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
+  private volatile boolean hasCatalog;
   private volatile boolean hasEtcdApi;
   private volatile boolean hasTransactions;
   private volatile boolean hasAuthors;
@@ -61,6 +59,7 @@ public final class TenantRules implements Admission {
     hasKeyPurges = FormatLevel.LONG_RUNNING.isActiveIn(learned.view());
     hasTtlChanges = FormatLevel.OPERATIONS.isActiveIn(learned.view());
     keepsRequestIds = FormatLevel.OPERATIONS.isActiveIn(learned.view());
+    hasCatalog = true;
   }
 
   @Override
@@ -95,15 +94,9 @@ public final class TenantRules implements Admission {
   public @Nullable ErrorCode refusalOfRead(ReadOperation read) {
     TenantRecord tenant = tenant(read.tenantId());
     ErrorCode suspended = suspension(tenant);
-    if (suspended != null
-        || !LostShards.isDamaged(tenant)
-        || read.plain() instanceof ReadOperation.OfLeases) {
-      return suspended;
-    }
-    return Arrays.stream(ReadRoutes.shards(read))
-            .anyMatch(shard -> LostShards.contains(tenant, shard))
+    return suspended == null && LostShards.areNeeded(tenant, read)
         ? ErrorCode.SHARD_LOST
-        : null;
+        : suspended;
   }
 
   @Override
@@ -114,7 +107,11 @@ public final class TenantRules implements Admission {
       // The sender has checked the level, so this node's catalog is about to have it too.
       return ErrorCode.UNAVAILABLE;
     }
-    return hasEtcdApi ? null : OperationLevel.refusalBelowEtcdApi(operation);
+    // This is read before the level, which is set before it.
+    boolean isLevelKnown = hasCatalog;
+    ErrorCode tooNew = hasEtcdApi ? null : OperationLevel.refusalBelowEtcdApi(operation);
+    // After a restart, a node can lead a group before it has the catalog.
+    return tooNew == null || isLevelKnown ? tooNew : ErrorCode.UNAVAILABLE;
   }
 
   @Override
@@ -125,7 +122,7 @@ public final class TenantRules implements Admission {
     ErrorCode suspended = suspension(tenant);
     if (suspended != null) {
       return new Outcome.Refused(suspended);
-    } else if (LostShards.isDamaged(tenant) && touchesLostShard(operation, tenant)) {
+    } else if (LostShards.areNeeded(tenant, operation)) {
       return new Outcome.Refused(ErrorCode.SHARD_LOST);
     }
     int maxLeases = tenant.getRates().getLeases();
@@ -168,18 +165,6 @@ public final class TenantRules implements Admission {
     return hasAllKeys && growth == UsageGrowth.KEYS
         ? QuotaRefusals.ofKeys(usage.keys(), quota.getMaxKeys(), 0)
         : null;
-  }
-
-  private static boolean touchesLostShard(Operation operation, TenantRecord tenant) {
-    return operation.plain() instanceof Operation.TransactShards several
-        ? several.shards().stream().anyMatch(shard -> LostShards.contains(tenant, shard))
-        : LostShards.contains(tenant, operation.shard()) && !isOfWholeGroup(operation);
-  }
-
-  /** A lease of all shards only names one to address the group, and holds keys of intact ones. */
-  private static boolean isOfWholeGroup(Operation operation) {
-    return operation.plain() instanceof Operation.OfLease lease
-        && !LeaseIds.isOfShard(lease.leaseId());
   }
 
   /**

@@ -21,6 +21,7 @@ import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
@@ -172,6 +173,22 @@ class TenantRulesTest {
     view.getClusterBuilder().setFormatLevel(FormatLevel.LONG_RUNNING.number());
     rules.learn(TenantDirectory.of(view.build()));
     assertThat(rules.refusalOfFormat(purge)).isNull();
+  }
+
+  @Test
+  void onlyAKnownFormatLevelRejectsAWriteForGood() {
+    Operation large = put("a", "x".repeat(Limits.MAX_EARLIER_VALUE_BYTES + 1));
+    Operation compaction = new Operation.Revise(TENANT, 0, 1, Operation.Revise.Action.COMPACT, 1);
+    assertThat(rules.refusalOfFormat(large)).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(rules.refusalOfFormat(compaction)).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(rules.refusalOfFormat(put("a", "x"))).isNull();
+
+    CatalogView.Builder view = CatalogView.newBuilder();
+    view.getClusterBuilder().setFormatLevel(FormatLevel.ETCD_API.number() - 1);
+    rules.learn(TenantDirectory.of(view.build()));
+
+    assertThat(rules.refusalOfFormat(large)).isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);
+    assertThat(rules.refusalOfFormat(compaction)).isEqualTo(ErrorCode.OPERATION_UNKNOWN);
   }
 
   private static Operation expire(String key) {

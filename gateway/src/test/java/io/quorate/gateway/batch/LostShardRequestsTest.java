@@ -1,0 +1,82 @@
+package io.quorate.gateway.batch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.gateway.fake.MovedRoutes;
+import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.trace.SlowLog;
+import io.quorate.gateway.trace.Traces;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.vertx.core.Future;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node that has just started does not know the lost shards, so the gateway rejects them too. */
+final class LostShardRequestsTest {
+  private static final int TENANT = MovedRoutes.TENANT;
+  private static final int LOST = 0;
+  private static final int INTACT = 1;
+  private static final byte[] KEY = {1};
+  private static final long DEADLINE_NANOS = 1_000_000_000;
+
+  private final FakeLoop loop = new FakeLoop();
+  private final FakeNodes nodes = new FakeNodes();
+  private final DispatcherTest.FakeRouting routing = new DispatcherTest.FakeRouting();
+  private final Dispatcher dispatcher =
+      new Dispatcher(
+          routing,
+          nodes,
+          loop,
+          new BatchLimits(100, 1 << 20, 60, 1 << 19),
+          new GatewayMetrics(new SimpleMeterRegistry()),
+          SlowLog.OFF,
+          Traces.OFF);
+
+  @BeforeEach
+  void loseAShard() {
+    routing.table = new MovedRoutes().lose(LOST).table();
+  }
+
+  @Test
+  void aLostShardIsNeitherReadNorWritten() {
+    Future<ReadResult> read = get(LOST);
+    Future<Outcome> write = put(LOST);
+    loop.run();
+
+    assertThat(nodes.calls).isEmpty();
+    assertThat(read.result()).isEqualTo(new ReadResult.Refused(ErrorCode.SHARD_LOST, ""));
+    assertThat(write.result()).isEqualTo(new Outcome.Refused(ErrorCode.SHARD_LOST));
+  }
+
+  @Test
+  void theOtherShardsServe() {
+    Future<ReadResult> read = get(INTACT);
+    Future<Outcome> write = put(INTACT);
+    loop.run();
+
+    assertThat(nodes.calls).hasSize(2);
+    assertThat(read.isComplete()).isFalse();
+    assertThat(write.isComplete()).isFalse();
+  }
+
+  private Future<ReadResult> get(int shard) {
+    return dispatcher.read(
+        TENANT,
+        shard,
+        epoch -> new ReadOperation.Get(TENANT, shard, epoch, 0, false, KEY),
+        loop.nanoTime() + DEADLINE_NANOS);
+  }
+
+  private Future<Outcome> put(int shard) {
+    return dispatcher.write(
+        WriteOrigin.of(TENANT),
+        new Operation.Put(TENANT, shard, 1, Condition.ALWAYS, KEY, KEY),
+        loop.nanoTime() + DEADLINE_NANOS);
+  }
+}
