@@ -393,7 +393,8 @@ public final class Dispatcher {
             .orElse(TenantRecord.getDefaultInstance());
     R lost = type.refusalOfLostShard(tenant, pending.operation);
     if (lost != null) {
-      return Future.succeededFuture(lost);
+      // Callers send their next operation from a result, so an immediate one would nest the calls.
+      return Future.future(later -> timer().soon(() -> later.complete(lost)));
     }
     sweeps.arm();
     QuorateException refusal =

@@ -95,7 +95,6 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
     return outcome instanceof Outcome.Refused refused ? refused.code() : null;
   }
 
-  /** The group deduplicates a write with a request id and returns the original result. */
   @Override
   public @Nullable Outcome refusalOfLostShard(TenantRecord tenant, Operation operation) {
     return LostShards.areNeeded(tenant, operation)
@@ -103,6 +102,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
         : null;
   }
 
+  /** The group deduplicates a write with a request id and returns the original result. */
   @Override
   public boolean repeatable(Operation operation) {
     return operation instanceof Operation.Idempotent;

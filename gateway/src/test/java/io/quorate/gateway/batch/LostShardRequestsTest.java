@@ -54,6 +54,13 @@ final class LostShardRequestsTest {
     assertThat(write.result()).isEqualTo(new Outcome.Refused(ErrorCode.SHARD_LOST));
   }
 
+  /** Batches send their next operation from a result, and would otherwise overflow the stack. */
+  @Test
+  void aRejectionIsNeverImmediate() {
+    assertThat(get(LOST).isComplete()).isFalse();
+    assertThat(put(LOST).isComplete()).isFalse();
+  }
+
   @Test
   void theOtherShardsServe() {
     Future<ReadResult> read = get(INTACT);
