@@ -39,7 +39,7 @@ public final class Refusals {
       case KEY_LOCKED ->
           "transactions over several groups kept these keys locked until the deadline, because they are contended or one of the tenant's groups is unavailable; retry later";
       case UNAVAILABLE ->
-          "a group that the transaction needs did not respond, or has just changed its leader; nothing was changed, so retry";
+          "a group that the request needs did not respond, or has just changed its leader; nothing was changed, so retry";
       case OUTCOME_UNKNOWN ->
           "the write may have been applied, but its response is no longer stored; read the keys to learn the result";
       default -> code.title();

@@ -15,6 +15,11 @@ public interface Admission {
   /** Admits every operation. */
   Admission FREE = new Admission() {};
 
+  /** False until a node that has started gets the catalog, which has the rules and the level. */
+  default boolean hasCatalog() {
+    return true;
+  }
+
   /** Whether all replicas can read the commands that record times and authors. */
   default boolean hasAuthors() {
     return false;

@@ -25,6 +25,9 @@ public final class Expirer implements AutoCloseable {
 
   private static final long RETRY_MS = 500;
 
+  /** How long an expiry waits for the catalog, without which it can't record its time. */
+  private static final long CATALOG_WAIT_MS = 5_000;
+
   /** In a shared group, steps begin with so many keys, because their values may be large. */
   private static final int FIRST_SHARED_STEP = 16;
 
@@ -85,7 +88,10 @@ public final class Expirer implements AutoCloseable {
     }
     long keepTimeMs = group.machine().position().stampMs() + KEEP_TIME_MS;
     long lookMs = Math.min(expiryMs + 1, keepTimeMs);
-    long delayMs = clock.delayMsUntil(lookMs);
+    long delayMs =
+        group.hasCatalog()
+            ? clock.delayMsUntil(lookMs)
+            : Math.min(RETRY_MS, clock.delayMsUntil(lookMs + CATALOG_WAIT_MS));
     if (delayMs > 0) {
       sharedStep = Math.min(sharedStep, FIRST_SHARED_STEP);
       disarm = timer.after(delayMs, this::look);

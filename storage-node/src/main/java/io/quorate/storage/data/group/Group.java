@@ -484,6 +484,10 @@ public final class Group implements AutoCloseable {
     reader.admitBy(rules);
   }
 
+  boolean hasCatalog() {
+    return admission.hasCatalog();
+  }
+
   boolean hasAuthors() {
     return admission.hasAuthors();
   }

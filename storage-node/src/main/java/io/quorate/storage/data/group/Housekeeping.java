@@ -95,8 +95,9 @@ public final class Housekeeping implements AutoCloseable {
   private long loggedDiscards;
   // The wall clock less the monotonic time, when the replica was opened.
   private final long wallOffsetMs;
-  // The last tick at which this replica did not lead.
+  // The last tick at which this replica did not lead, or had no catalog.
   private long ledSinceMs;
+  private boolean lackedCatalog;
 
   /**
    * Creates the maintenance of a group, and installs its limits on historical reads.
@@ -154,12 +155,16 @@ public final class Housekeeping implements AutoCloseable {
       return;
     }
     boolean leads = group.replica().isLeader();
-    if (!leads) {
+    boolean lacksCatalog = host.catalog().get().isEmpty();
+    if (!leads || lacksCatalog) {
       ledSinceMs = nowMs;
     }
     // A stalled group would otherwise queue one command of each kind per tick.
     boolean proposes = leads && inFlight.get() == 0;
-    maintainHistory(nowMs, leads, proposes).forEach(this::propose);
+    // After a restart, local holds are taken again only when the catalog has come.
+    boolean awaitsHolds = (lacksCatalog || lackedCatalog) && !host.diskNearlyFull().getAsBoolean();
+    lackedCatalog = lacksCatalog;
+    maintainHistory(nowMs, leads, proposes && !awaitsHolds).forEach(this::propose);
     if (!proposes) {
       return;
     }

@@ -63,6 +63,11 @@ public final class TenantRules implements Admission {
   }
 
   @Override
+  public boolean hasCatalog() {
+    return hasCatalog;
+  }
+
+  @Override
   public boolean keepsRequestIds() {
     return keepsRequestIds;
   }

@@ -124,6 +124,41 @@ class ExpirerTest {
     return steps;
   }
 
+  /** The rules of a node that has started, in a cluster that records authors. */
+  private static final class StartedNode implements Admission {
+    volatile boolean hasCatalog;
+
+    @Override
+    public boolean hasCatalog() {
+      return hasCatalog;
+    }
+
+    @Override
+    public boolean hasAuthors() {
+      return hasCatalog;
+    }
+  }
+
+  @Test
+  void anExpiryWaitsForTheCatalogToRecordItsTime() {
+    StartedNode node = new StartedNode();
+    fixture.group.admitBy(node);
+    fixture.write(put("a", Lifetime.ofTtl(TTL_MS)));
+    pass(TTL_MS + 1_000);
+    node.hasCatalog = true;
+    pass(500);
+    assertThat(exists("a")).isFalse();
+    assertThat(steps()).extracting(Command.Expire::isStamped).containsExactly(true);
+  }
+
+  @Test
+  void aKeyEndsEvenIfNoCatalogComes() {
+    fixture.group.admitBy(new StartedNode());
+    fixture.write(put("a", Lifetime.ofTtl(TTL_MS)));
+    pass(TTL_MS + 5_001);
+    assertThat(exists("a")).isFalse();
+  }
+
   @Test
   void aKeyEndsWhenItsTimeIsOver() {
     fixture.write(put("a", Lifetime.ofTtl(TTL_MS)));

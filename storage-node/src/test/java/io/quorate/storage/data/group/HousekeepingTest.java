@@ -11,6 +11,8 @@ import io.quorate.storage.data.apply.Checkpoint;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -160,9 +162,42 @@ class HousekeepingTest {
 
   /** As after a restart: the group has its marks, and no samples. */
   private void restart() {
+    restartOn(OLDER_NODES);
+  }
+
+  private void restartOn(Housekeeping.Host host) {
     housekeeping =
-        new Housekeeping(
-            fixture.group, () -> SETTINGS, OLDER_NODES, id -> tenantWindowMs, () -> nowMs);
+        new Housekeeping(fixture.group, () -> SETTINGS, host, id -> tenantWindowMs, () -> nowMs);
+  }
+
+  /** The archive and backups take their holds again only when the node has a catalog. */
+  @Test
+  void aRestartedLeaderCompactsOnlyAfterHoldsCouldBeTaken() {
+    AtomicReference<Optional<CatalogView>> catalog = new AtomicReference<>(Optional.empty());
+    writeMarked();
+    restartOn(
+        new Housekeeping.Host(catalog::get, new HistoryBudget(() -> 0), () -> false, report -> {}));
+    tickAfter(0);
+    pass(700_000);
+    tickAfter(0);
+    assertThat(fixture.machine.position().compactRevision()).isZero();
+
+    catalog.set(Optional.of(CatalogView.getDefaultInstance()));
+    tickAfter(1_000);
+    assertThat(fixture.machine.position().compactRevision()).isZero();
+    tickAfter(1_000);
+    assertThat(fixture.machine.position().compactRevision()).isPositive();
+  }
+
+  @Test
+  void aNearlyFullDiskDoesNotWaitForTheCatalog() {
+    write(10);
+    restartOn(
+        new Housekeeping.Host(
+            Optional::empty, new HistoryBudget(() -> 0), () -> true, report -> {}));
+    tickAfter(0);
+    tickAfter(600_000);
+    assertThat(fixture.machine.position().compactRevision()).isEqualTo(11);
   }
 
   /** Revisions 3 to 12 at one time, and 13 to 17 ten seconds later. */
