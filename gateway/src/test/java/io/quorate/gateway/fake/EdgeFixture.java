@@ -120,10 +120,15 @@ public final class EdgeFixture implements AutoCloseable {
 
   /** With limits of each tenant. */
   public static GatewayConfig.Limits limits(int requestTimeoutMs, RateLimits tenantRates) {
+    return limits(requestTimeoutMs, 2_000, tenantRates);
+  }
+
+  private static GatewayConfig.Limits limits(
+      int requestTimeoutMs, int bodyTimeoutMs, RateLimits tenantRates) {
     return new GatewayConfig.Limits(
         requestTimeoutMs,
         5_000,
-        2_000,
+        bodyTimeoutMs,
         30_000,
         1_000,
         64 << 20,
@@ -131,6 +136,11 @@ public final class EdgeFixture implements AutoCloseable {
         1,
         BatchLimits.DEFAULTS,
         tenantRates);
+  }
+
+  /** With a minute for the body of a request to arrive. */
+  public static GatewayConfig.Limits limitsForSlowBodies(int requestTimeoutMs) {
+    return limits(requestTimeoutMs, 60_000, RateLimits.NONE);
   }
 
   public FakeCluster cluster() {

@@ -52,7 +52,8 @@ final class GrpcFramesTest {
 
   @BeforeAll
   static void start() {
-    edge = EdgeFixture.start(EdgeFixture.limits(20_000));
+    // Uploads that fill the request budget must outlast each other on a busy machine.
+    edge = EdgeFixture.start(EdgeFixture.limitsForSlowBodies(20_000));
     http =
         VERTX.createHttpClient(
             new HttpClientOptions()

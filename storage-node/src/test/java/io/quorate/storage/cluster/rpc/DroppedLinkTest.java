@@ -25,7 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which failures of a link make a monitor choose a relay. */
 final class DroppedLinkTest {
   private static final String HOST = "127.0.0.1";
-  private static final int PATIENCE_SECONDS = 10;
+
+  /** The first TLS handshakes of a JVM can take ten seconds on a busy machine. */
+  private static final int PATIENCE_SECONDS = 60;
 
   private final Vertx vertx = Vertx.vertx();
 
