@@ -38,6 +38,7 @@ final class TenantRetentionTest {
   private GroupFixture fixture;
   private Housekeeping housekeeping;
   private long nowMs;
+  private boolean isDiskNearlyFull;
   private HistoryReport report = HistoryReport.EMPTY;
   private Optional<CatalogView> catalog =
       Optional.of(
@@ -55,7 +56,10 @@ final class TenantRetentionTest {
             fixture.group,
             () -> new Housekeeping.Settings(1_000, 600_000, 5, 10_000, 30_000),
             new Housekeeping.Host(
-                () -> catalog, new HistoryBudget(() -> 0), () -> false, last -> report = last),
+                () -> catalog,
+                new HistoryBudget(() -> 0),
+                () -> isDiskNearlyFull,
+                last -> report = last),
             tenantId -> 0,
             () -> nowMs);
   }
@@ -147,6 +151,7 @@ final class TenantRetentionTest {
   @Test
   void aNodeWithoutACatalogCompactsNothingForItsSize() {
     catalog = Optional.empty();
+    isDiskNearlyFull = true; // With space left, it would not compact for any reason.
     write(BUSY, 10, 3_000);
     tick();
     assertThat(compactRevision(BUSY)).isZero();
