@@ -31,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends operations to the groups that own their keys: looks up the route, counts the tenant's load,
@@ -261,6 +262,11 @@ public final class Dispatcher {
    * on a leader change; the caller then retries after a backoff.
    */
   public Future<ReadResult> awaitChanges(GroupRoute group, ReadOperation.Changes changes) {
+    Future<ReadResult> rejection =
+        rejectLostShard(ReadBatches.CHANGES, changes.tenantId(), changes);
+    if (rejection != null) {
+      return rejection;
+    }
     return longPolls.poll(group, batchers.leader(group), changes, routing().table().hasAuthors());
   }
 
@@ -384,17 +390,9 @@ public final class Dispatcher {
   /** Queues an operation for the next batch to a group, once its tenant's load limits admit it. */
   private <O, R> Future<R> submit(
       GroupRoute route, BatchType<O, R> type, PendingOperation<O, R> pending) {
-    // A node checks this too, but only once it has the catalog, and it can lead a group before.
-    TenantRecord tenant =
-        routing()
-            .table()
-            .directory()
-            .find(pending.tenantId)
-            .orElse(TenantRecord.getDefaultInstance());
-    R lost = type.refusalOfLostShard(tenant, pending.operation);
-    if (lost != null) {
-      // Callers send their next operation from a result, so an immediate one would nest the calls.
-      return Future.future(later -> timer().soon(() -> later.complete(lost)));
+    Future<R> rejection = rejectLostShard(type, pending.tenantId, pending.operation);
+    if (rejection != null) {
+      return rejection;
     }
     sweeps.arm();
     QuorateException refusal =
@@ -406,6 +404,18 @@ public final class Dispatcher {
               batchers.submit(route, type, pending);
             });
     return refusal == null ? pending.future() : Future.failedFuture(refusal);
+  }
+
+  /**
+   * Rejects an operation that needs a lost shard, or returns null. A node checks this too, but only
+   * once it has the catalog, and it can lead a group before.
+   */
+  private <O, R> @Nullable Future<R> rejectLostShard(
+      BatchType<O, R> type, int tenantId, O operation) {
+    TenantRecord tenant = routing().table().directory().recordOrEmpty(tenantId);
+    R lost = type.refusalOfLostShard(tenant, operation);
+    // Callers send their next operation from a result, so an immediate one would nest the calls.
+    return lost == null ? null : Future.future(later -> timer().soon(() -> later.complete(lost)));
   }
 
   private <O, R> PendingOperation<O, R> pending(

@@ -8,6 +8,7 @@ import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -54,6 +55,15 @@ final class LostShardRequestsTest {
     assertThat(write.result()).isEqualTo(new Outcome.Refused(ErrorCode.SHARD_LOST));
   }
 
+  @Test
+  void aLostShardIsNotPolled() {
+    Future<ReadResult> poll = poll(LOST);
+    loop.run();
+
+    assertThat(nodes.calls).isEmpty();
+    assertThat(poll.result()).isEqualTo(new ReadResult.Refused(ErrorCode.SHARD_LOST, ""));
+  }
+
   /** Batches send their next operation from a result, and would otherwise overflow the stack. */
   @Test
   void aRejectionIsNeverImmediate() {
@@ -78,6 +88,13 @@ final class LostShardRequestsTest {
         shard,
         epoch -> new ReadOperation.Get(TENANT, shard, epoch, 0, false, KEY),
         loop.nanoTime() + DEADLINE_NANOS);
+  }
+
+  private Future<ReadResult> poll(int shard) {
+    return dispatcher.awaitChanges(
+        routing.table.tenant(TENANT).groupOf(shard),
+        new ReadOperation.Changes(
+            TENANT, new int[] {shard}, 1, false, 1, KEY, KEY, ChangeFilter.ALL, 1_000, 1_000));
   }
 
   private Future<Outcome> put(int shard) {

@@ -128,6 +128,11 @@ public final class TenantDirectory {
     return Optional.ofNullable(byName.get(name));
   }
 
+  /** A tenant's record. An unknown tenant gets an empty one, without shards, rules or losses. */
+  public TenantRecord recordOrEmpty(int tenantId) {
+    return byId.getOrDefault(tenantId, TenantRecord.getDefaultInstance());
+  }
+
   /** A tenant's routes, by ascending shard. */
   public List<ShardRangeRecord> routes(int tenantId) {
     return routes.getOrDefault(tenantId, List.of());

@@ -88,7 +88,7 @@ public final class RoutingTable {
   }
 
   private GroupRoute[] groupsByShard(int tenantId) {
-    TenantRecord tenant = directory.find(tenantId).orElse(TenantRecord.getDefaultInstance());
+    TenantRecord tenant = directory.recordOrEmpty(tenantId);
     int count = tenant.getShards();
     if (count < 0 || count > Shards.MAX_SHARDS || Integer.bitCount(count) > 1) {
       throw new IllegalArgumentException(
@@ -184,7 +184,7 @@ public final class RoutingTable {
    * @throws QuorateException TENANT_SUSPENDED
    */
   public void requireServed(int tenantId) {
-    TenantRecord tenant = directory.find(tenantId).orElse(TenantRecord.getDefaultInstance());
+    TenantRecord tenant = directory.recordOrEmpty(tenantId);
     if (tenant.getSuspended() || tenant.getRemoveAtMs() > 0 || removed.contains(tenantId)) {
       throw ErrorCode.TENANT_SUSPENDED.error(
           "the tenant is suspended; ask an operator to resume it");

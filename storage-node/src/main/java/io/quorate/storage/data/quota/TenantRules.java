@@ -78,7 +78,7 @@ public final class TenantRules implements Admission {
   }
 
   private TenantRecord tenant(int tenantId) {
-    return tenants.find(tenantId).orElse(TenantRecord.getDefaultInstance());
+    return tenants.recordOrEmpty(tenantId);
   }
 
   /** How far back a tenant may read; 0: as far as the cluster keeps history. */
