@@ -99,16 +99,18 @@ final class BackupFaultIT {
     assertThat(interrupted).as("jobs that ran when something was killed").isGreaterThan(KILLS / 2);
     List<BackupInfo> backups = staff.admin().call(new ListBackups());
     assertThat(backups).hasSizeGreaterThan(KILLS / 4);
-    // A verification reads the whole backup before it responds.
-    QuorateClient patient = staff.withTimeout(Await.PATIENCE);
     for (BackupInfo backup : backups) {
-      assertThat(patient.admin().call(new VerifyBackup(backup.backupId())).keys()).isEqualTo(KEYS);
+      assertThat(staff.admin().call(new VerifyBackup(backup.backupId())).keys()).isEqualTo(KEYS);
     }
   }
 
+  /** Hashing a password or verifying a backup can exceed the default timeout beside a restart. */
   private QuorateClient client(String tenant, String user, String password) {
     QuorateClient client =
-        QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
+        QuorateClient.builder(cluster.url())
+            .tokens(TokenStore.inMemory())
+            .timeout(Await.PATIENCE)
+            .build();
     var unused = client.auth().login(tenant, user, password);
     return client;
   }
