@@ -48,7 +48,7 @@ final class PendingOperation<O, R> {
   /** The request that it belongs to, if that is traced. */
   final @Nullable TracedRequest traced;
 
-  /** Extended by the time spent queued behind its tenant's other writes. */
+  /** Extended by the time spent queued behind its tenant's large writes. */
   long deadlineNanos;
 
   /** When {@link TenantLoad} admitted a large write to the write window. */
@@ -130,6 +130,10 @@ final class PendingOperation<O, R> {
     }
     spansGroups = operation instanceof Operation write && tenant.spansGroups(write);
     return tenant.groupOf(spansGroups ? TenantRoute.HOME_SHARD : shard);
+  }
+
+  boolean isBehindLargeWrites() {
+    return load.hasLargeWrites(tenantId);
   }
 
   boolean isRenewal() {

@@ -78,6 +78,12 @@ final class TenantLoad {
     return loads.isEmpty();
   }
 
+  /** Whether a tenant has large writes in flight. Others wait for admission only then. */
+  boolean hasLargeWrites(int tenantId) {
+    Load load = loads.get(tenantId);
+    return load != null && load.bytes > 0;
+  }
+
   static boolean isLarge(int bytes) {
     return bytes >= LARGE_BYTES;
   }

@@ -62,11 +62,20 @@ final class WriteOrder {
       Consumer<PendingOperation<O, R>> resubmit) {
     List<PendingOperation<O, R>> run = new ArrayList<>(List.of(first));
     long sinceNanos = timer.nanoTime();
+    // As in the wait for admission, only the time behind large writes extends a deadline.
+    boolean extendsDeadlines = first.isBehindLargeWrites();
     predecessor.onComplete(
         response -> {
           for (PendingOperation<O, R> next : run) {
-            next.deadlineNanos += timer.nanoTime() - sinceNanos;
-            resubmit.accept(next);
+            long nowNanos = timer.nanoTime();
+            if (extendsDeadlines) {
+              next.deadlineNanos += nowNanos - sinceNanos;
+            }
+            if (next.overdue(nowNanos)) {
+              failUnsent(next);
+            } else {
+              resubmit.accept(next);
+            }
           }
         },
         failure -> run.forEach(WriteOrder::failUnsent));
@@ -85,7 +94,8 @@ final class WriteOrder {
   /** Else each write would wait a full timeout, and be applied unexpectedly late. */
   private static void failUnsent(PendingOperation<?, ?> pending) {
     pending.fail(
-        ErrorCode.UNAVAILABLE, "not sent, since an earlier write of the batch to this key failed");
+        ErrorCode.UNAVAILABLE,
+        "not sent, since an earlier write of the batch to this key failed or took too long");
   }
 
   private static boolean hasSuccessor(List<? extends PendingOperation<?, ?>> operations) {

@@ -588,12 +588,7 @@ final class DispatcherTest {
   /** The group may reject the older epoch and accept the newer one. */
   @Test
   void aWriteDoesNotShareTheFrameOfAPredecessorWithAnotherEpoch() {
-    Future<Outcome> first = put(dispatcher, "k", 1);
-    routing.table = table("g1", 2);
-    dispatcher.write(
-        WriteOrigin.of(2).after(first),
-        (KeyOperation.Write) write("k", 2),
-        loop.nanoTime() + SECOND_NANOS);
+    var unused = writeAfterAnother(SECOND_NANOS);
     loop.run();
     assertThat(valueBytes(nodes.last())).containsExactly(1);
   }
@@ -613,6 +608,38 @@ final class DispatcherTest {
     loop.advance(20);
     assertThat(nodes.calls).hasSize(2);
     assertThat((QuorateException) batch.result().get(2)).hasMessageContaining("not sent");
+  }
+
+  @Test
+  void theWaitForASmallWriteToTheSameKeyCountsAgainstTheDeadline() {
+    Future<Outcome> second = writeAfterAnother(SECOND_NANOS);
+    loop.advance(600);
+    nodes.last().written();
+    loop.advance(460);
+
+    assertThat(valueBytes(nodes.last())).containsExactly(2);
+    assertThat(second.cause()).hasMessageContaining("did not respond in time");
+  }
+
+  @Test
+  void aWriteIsNotSentIfItsPredecessorTookAllItsTime() {
+    Future<Outcome> second = writeAfterAnother(SECOND_NANOS / 2);
+    loop.advance(600);
+    nodes.last().written();
+    loop.advance(20);
+
+    assertThat(nodes.calls).hasSize(1);
+    assertThat(second.cause()).hasMessageContaining("not sent");
+  }
+
+  /** The writes have different epochs, so the second waits for the response to the first. */
+  private Future<Outcome> writeAfterAnother(long timeoutNanos) {
+    Future<Outcome> first = put(dispatcher, "k", 1);
+    routing.table = table("g1", 2);
+    return dispatcher.write(
+        WriteOrigin.of(2).after(first),
+        (KeyOperation.Write) write("k", 2),
+        loop.nanoTime() + timeoutNanos);
   }
 
   private static KeyOperation write(String key, int valueBytes) {
