@@ -3,6 +3,8 @@ package io.quorate.gateway.data;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.LeaseIds;
@@ -127,7 +129,12 @@ record StoredOutcomes(
 
   /** Renews a lease that does not exist. A group stores no record of a rejection. */
   private Future<Optional<Outcome>> find(WriteOrigin origin, int shard) {
-    long noLease = LeaseIds.ofShard(shard, 0);
+    TenantRecord tenant = dispatcher.routing().table().directory().recordOrEmpty(origin.tenantId());
+    if (LostShards.areNeeded(tenant, operation.apply(shard))) {
+      // The request can't complete, so it must not begin in the other groups.
+      return Future.failedFuture(Refusals.of(new Outcome.Refused(ErrorCode.SHARD_LOST)));
+    }
+    long noLease = LeaseIds.none(shard);
     return sendInstead(origin, new Operation.KeepLease(origin.tenantId(), shard, 0, noLease))
         .recover(
             failure ->

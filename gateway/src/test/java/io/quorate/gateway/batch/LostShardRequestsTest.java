@@ -3,11 +3,15 @@ package io.quorate.gateway.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.data.TenantWideWrite;
 import io.quorate.gateway.fake.MovedRoutes;
 import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
@@ -80,6 +84,39 @@ final class LostShardRequestsTest {
     assertThat(nodes.calls).hasSize(2);
     assertThat(read.isComplete()).isFalse();
     assertThat(write.isComplete()).isFalse();
+  }
+
+  /** Such a lease also holds keys of the intact shards. */
+  @Test
+  void aTenantWideLeaseIsGrantedWithAnIdempotencyKey() {
+    Future<?> grant = inTwoGroups(shard -> new Operation.GrantLease(TENANT, shard, 0, 5, 1_000));
+    answer(new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND));
+    answer(new Outcome.Leased(20, 1_000));
+    answer(new Outcome.Leased(20, 1_000));
+
+    assertThat(grant.succeeded()).isTrue();
+  }
+
+  /** The record of a completed purge may be lost too, and a retry must not purge later versions. */
+  @Test
+  void aPurgeWithAnIdempotencyKeyReachesNoGroup() {
+    Future<?> purge = inTwoGroups(shard -> Operation.Revise.purge(TENANT, shard, 0, KEY));
+    loop.run();
+
+    assertThat(nodes.calls).isEmpty();
+    assertThat(Problems.codeOf(purge.cause())).isEqualTo(ErrorCode.SHARD_LOST);
+  }
+
+  private Future<?> inTwoGroups(TenantWideWrite.Request request) {
+    routing.table = new MovedRoutes().move(INTACT, INTACT, "g1", "g2", 10).lose(LOST).table();
+    RequestKey key = new RequestKey(TENANT, null, "key");
+    return new TenantWideWrite(dispatcher, key, request, loop.nanoTime() + DEADLINE_NANOS).run();
+  }
+
+  private void answer(Outcome outcome) {
+    loop.advance(20);
+    assertThat(nodes.calls).isNotEmpty();
+    nodes.last().answer(Reply.of(outcome));
   }
 
   private Future<ReadResult> get(int shard) {

@@ -30,6 +30,11 @@ public final class LeaseIds {
     return SCOPED | (random & (SCOPED - 1) & ~SHARD_MASK) | shard;
   }
 
+  /** A valid id that stands for no lease. Renewing it only looks up a deduplication record. */
+  public static long none(int shard) {
+    return ofShard(shard, 0);
+  }
+
   public static boolean isOfShard(long leaseId) {
     return leaseId >= SCOPED;
   }

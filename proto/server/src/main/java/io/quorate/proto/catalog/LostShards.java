@@ -43,7 +43,16 @@ public final class LostShards {
     }
     return write.plain() instanceof Operation.TransactShards several
         ? several.shards().stream().anyMatch(shard -> contains(tenant, shard))
-        : contains(tenant, write.shard()) && !isOfWholeGroup(write);
+        : contains(tenant, write.shard()) && !isOfWholeGroup(write) && !hasNoEffect(write);
+  }
+
+  /** With such writes, a request to all groups reads and creates its deduplication records. */
+  private static boolean hasNoEffect(Operation write) {
+    if (write.plain() instanceof Operation.DeleteRange range) {
+      return range.end().length > 0 && Arrays.equals(range.start(), range.end());
+    }
+    return write.plain() instanceof Operation.KeepLease renewal
+        && renewal.leaseId() == LeaseIds.none(renewal.shard());
   }
 
   /** A lease of all shards only names one to address the group, and holds keys of intact ones. */

@@ -291,6 +291,17 @@ class TenantRulesTest {
     assertThat(refusal(grant(LeaseIds.ofShard(0, 5)))).isEqualTo(ErrorCode.SHARD_LOST);
   }
 
+  @Test
+  void aLostShardAdmitsWritesWithoutEffect() {
+    learn(LostShards.with(TenantRecord.getDefaultInstance(), 0, 0, true).toBuilder());
+    byte[] bound = {0};
+    byte[] unbounded = {};
+    assertThat(refusal(new Operation.KeepLease(TENANT, 0, 1, LeaseIds.none(0)))).isNull();
+    assertThat(refusal(new Operation.DeleteRange(TENANT, 0, 1, bound, bound, 1))).isNull();
+    assertThat(refusal(new Operation.DeleteRange(TENANT, 0, 1, unbounded, unbounded, 1)))
+        .isEqualTo(ErrorCode.SHARD_LOST);
+  }
+
   private static ReadOperation get(int shard) {
     return new ReadOperation.Get(TENANT, shard, 1, 0, false, new byte[] {1});
   }
