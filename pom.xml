@@ -168,7 +168,7 @@
     <failsafe.timeout>1800</failsafe.timeout>
     <!-- How many JVMs run the tests of a module. Modules whose tests wait a lot have more. -->
     <test.forks>1</test.forks>
-    <it.forks>1</it.forks>
+    <it.forks>2</it.forks>
     <test.heap>1g</test.heap>
     <!-- The output of tests goes to target/test-logs, and is shown only for failures: see system-test/test-report. -->
     <test.quiet>true</test.quiet>
@@ -1104,6 +1104,8 @@
       <properties>
         <it.excluded>long</it.excluded>
         <packages.phase>package</packages.phase>
+        <!-- Browser tests fail while another test changes the network. -->
+        <it.forks>1</it.forks>
         <failsafe.timeout>3600</failsafe.timeout>
       </properties>
     </profile>

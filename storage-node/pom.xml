@@ -16,7 +16,7 @@
 
   <properties>
     <!-- Its cluster tests mostly wait for elections, and the later modules wait for them. -->
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

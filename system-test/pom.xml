@@ -15,8 +15,8 @@
   <description>Tests of the whole: real processes, faults, load, browser</description>
 
   <properties>
-    <!-- Nothing is built beside this module. -->
-    <test.forks>2</test.forks>
+    <!-- Nothing is built beside this module, and the tests of scripts mostly wait. -->
+    <test.forks>3</test.forks>
     <!-- Simulations, and signatures of tokens, are worth optimizing. -->
     <test.jit />
   </properties>
