@@ -209,8 +209,7 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
 
   public byte[] value() {
     ByteWriter out = new ByteWriter(64 * requests.size() + 16);
-    boolean hasExpiry =
-        steadyMs == NO_STEADY_TIME && requests.stream().anyMatch(each -> each.expiresAtMs() != 0);
+    boolean hasExpiry = steadyMs == NO_STEADY_TIME && hasExpiry(requests);
     if (steadyMs == NO_STEADY_TIME) {
       out.u8(hasExpiry ? VERSION_WITH_EXPIRY : VERSION).i64(stampMs);
     } else {
@@ -225,6 +224,10 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
       }
     }
     return out.toByteArray();
+  }
+
+  private static boolean hasExpiry(List<AppliedRequest> requests) {
+    return requests.stream().anyMatch(each -> each.expiresAtMs() != 0);
   }
 
   public static RequestRow read(KeyVersion stored) {
@@ -264,6 +267,9 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
               version == VERSION_WITH_EXPIRY ? in.varint() : 0));
     }
     in.end();
+    if (version == VERSION_WITH_EXPIRY && !hasExpiry(requests)) {
+      throw new MalformedException("deduplication record of version 3 without an expiry");
+    }
     return new RequestRow(key, stampMs, steadyMs, requests);
   }
 }
