@@ -34,7 +34,7 @@ checksum_of() { awk -v name="$1" '$1 == name { $2 = ""; print }' "$logs/checks.t
 # Prints the result that counts for check $1, and its commit. A result of this commit overrides those of accepted ones.
 result_of() {
   local others=${accepted[*]}
-  if grep -q "^$1 build " "$logs/checks.txt"; then others=''; fi
+  if grep -qE "^$1 +build " "$logs/checks.txt"; then others=''; fi
   touch "$results/results.txt"
   awk -v name="$1" -v commit="$commit" -v others=" $others " -v checksum="$(checksum_of "$1")" '
     $2 != name { next }

@@ -67,7 +67,8 @@ final class CertificationTest {
 
   @Test
   void anEarlierCommitCountsOnlyIfAcceptedAndNeverForTheBuild() throws Exception {
-    String[] checks = {PASSES, "lint build passes"};
+    // The columns of checks.txt are aligned with spaces.
+    String[] checks = {PASSES, "lint    build    passes"};
     certify("", checks).orFail();
 
     assertThat(certify("commit=second minutes=0", checks).out()).contains("2 pending");
