@@ -29,12 +29,14 @@ select_checks() {
     grep . || reject "shard $2 has no checks"
 }
 
+tags_of() { awk -v name="$1" '$1 == name { print $2 }' "$logs/checks.txt"; }
+
 checksum_of() { awk -v name="$1" '$1 == name { $2 = ""; print }' "$logs/checks.txt" | cksum | cut -d' ' -f1; }
 
 # Prints the result that counts for check $1, and its commit. A result of this commit overrides those of accepted ones.
 result_of() {
   local others=${accepted[*]}
-  if grep -qE "^$1 +build " "$logs/checks.txt"; then others=''; fi
+  if [[ ,$(tags_of "$1"), = *,build,* ]]; then others=''; fi
   touch "$results/results.txt"
   awk -v name="$1" -v commit="$commit" -v others=" $others " -v checksum="$(checksum_of "$1")" '
     $2 != name { next }
