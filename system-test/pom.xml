@@ -17,8 +17,6 @@
   <properties>
     <!-- Nothing is built beside this module, and the tests of scripts mostly wait. -->
     <test.forks>3</test.forks>
-    <!-- Simulations, and signatures of tokens, are worth optimizing. -->
-    <test.jit />
   </properties>
 
   <dependencies>

@@ -402,11 +402,15 @@ final class CollectionRoutesTest {
   }
 
   private static void fill(String prefix, int count) {
-    try (RawHttp http = new RawHttp(edge.port())) {
-      for (String name : names(prefix, 0, count)) {
-        assertThat(http.send("PUT", "/v1/kv/" + name, EdgeFixture.OWNER, bytes("v")).status())
-            .isEqualTo(201);
+    for (int from = 0; from < count; from += 100) {
+      JsonArray puts = new JsonArray();
+      for (String name : names(prefix, from, Math.min(count, from + 100))) {
+        puts.add(JsonObject.of("put", JsonObject.of("key", name, "value", "v")));
       }
+      assertThat(json(post(JsonObject.of("operations", puts).encode())).getJsonArray("results"))
+          .extracting(result -> ((JsonObject) result).getInteger("status"))
+          .hasSize(puts.size())
+          .containsOnly(201);
     }
   }
 

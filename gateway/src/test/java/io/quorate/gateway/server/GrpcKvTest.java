@@ -341,8 +341,12 @@ final class GrpcKvTest {
 
   @Test
   void scansAreStreams() {
-    for (int i = 0; i < 1_200; i++) {
-      call(PublicMethods.KV_PUT, put(String.format(Locale.ROOT, "s/%04d", i), "v").build());
+    for (int from = 0; from < 1_200; from += 100) {
+      BatchRequest.Builder batch = BatchRequest.newBuilder();
+      for (int i = from; i < from + 100; i++) {
+        batch.addOperationsBuilder().setPut(put(String.format(Locale.ROOT, "s/%04d", i), "v"));
+      }
+      assertThat(call(PublicMethods.KV_BATCH, batch.build()).status()).isEqualTo(GrpcStatus.OK);
     }
     Answer<ScanResponse> all =
         call(PublicMethods.KV_SCAN, ScanRequest.newBuilder().setPrefix(bytes("s/")).build());

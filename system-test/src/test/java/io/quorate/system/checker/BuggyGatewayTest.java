@@ -7,15 +7,20 @@ import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.RegisterLoad;
 import io.quorate.system.workload.history.Operation;
 import io.quorate.system.workload.history.Result;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the register workload against a {@link BuggyGateway}. The checkers must find each bug. */
+@SlowTest
+@Tag(Suite.BASE)
 final class BuggyGatewayTest {
   private static final LoadKeys KEYS = new LoadKeys("fake", Map.of("a", "g1", "b", "g2"));
   private static final int ENOUGH_OPERATIONS = 3_000;

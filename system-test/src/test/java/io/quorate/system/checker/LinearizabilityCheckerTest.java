@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.workload.history.Action;
 import io.quorate.system.workload.history.Operation;
 import io.quorate.system.workload.history.Result;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Small valid and invalid histories. */
@@ -231,6 +234,8 @@ final class LinearizabilityCheckerTest {
    * are accepted; the same with one read moved to an overwritten value is not.
    */
   @Test
+  @SlowTest
+  @Tag(Suite.BASE)
   void randomHistoriesOfATrueRegisterPassAndTheirCorruptionsDoNot() {
     for (int seed = 0; seed < 300; seed++) {
       SimulatedRegister register = new SimulatedRegister(new Random(seed));

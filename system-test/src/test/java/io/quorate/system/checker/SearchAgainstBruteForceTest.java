@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.workload.history.Action;
 import io.quorate.system.workload.history.Operation;
 import io.quorate.system.workload.history.Result;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the pruned search with trying every order, on small histories that are mostly invalid.
  */
+@SlowTest
+@Tag(Suite.BASE)
 final class SearchAgainstBruteForceTest {
   private static final int HISTORIES = 30_000;
 

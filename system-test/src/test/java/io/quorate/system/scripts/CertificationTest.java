@@ -3,14 +3,19 @@ package io.quorate.system.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.harness.Command;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code system-test/certify} certifies only what has passed, and forgets no failure. */
+@SlowTest
+@Tag(Suite.BASE)
 final class CertificationTest {
 
   /** Takes the place of JUnit and of the supervisor. A word of the command chooses the result. */

@@ -7,13 +7,18 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.Programs;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** However a supervised run ends, its processes, mounts and files end too. */
+@SlowTest
+@Tag(Suite.BASE)
 final class SuperviseTest {
   private static final String SUPERVISE = "system-test/scripts/supervise ";
 

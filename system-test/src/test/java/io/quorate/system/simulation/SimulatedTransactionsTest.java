@@ -65,6 +65,8 @@ final class SimulatedTransactionsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 4})
+  @SlowTest
+  @Tag(Suite.BASE)
   void theSameSeedIsTheSameRun(long seed) {
     assertThat(run(seed).traceHash()).isEqualTo(run(seed).traceHash());
   }

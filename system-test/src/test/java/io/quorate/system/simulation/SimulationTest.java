@@ -109,6 +109,8 @@ final class SimulationTest {
 
   /** A clock goes back by about the largest skew that time marks tolerate. */
   @Test
+  @SlowTest
+  @Tag(Suite.BASE)
   void theModelMarksTheSameSlotsAsReplicas() {
     assertThat(Simulation.run(795, Mistake.NONE, home, null).history()).isNotEmpty();
   }
@@ -122,6 +124,8 @@ final class SimulationTest {
   /** The last of these seeds runs on MapDB. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 17})
+  @SlowTest
+  @Tag(Suite.BASE)
   void theSameSeedIsTheSameRun(long seed) {
     Simulation.Report first = Simulation.run(seed, Mistake.NONE, home, null);
     Simulation.Report second = Simulation.run(seed, Mistake.NONE, home, null);
@@ -131,6 +135,8 @@ final class SimulationTest {
   }
 
   @Test
+  @SlowTest
+  @Tag(Suite.BASE)
   void anotherSeedIsAnotherRun() {
     Simulation.Report first = Simulation.run(FROM, Mistake.NONE, home, null);
     Simulation.Report other = Simulation.run(FROM + 1, Mistake.NONE, home, null);

@@ -5,7 +5,10 @@ package io.quorate.testreport;
  * system-test/suite} reads the names in this file.
  */
 public final class Suite {
-  /** Released data and programs, permissions, membership and costs. Every CI run includes it. */
+  /**
+   * Released data and programs, permissions, membership, costs, and the tests of the checkers and
+   * scripts. Every CI run includes it.
+   */
   public static final String BASE = "base";
 
   /** Users, roles, tenants, the audit log and TLS. */

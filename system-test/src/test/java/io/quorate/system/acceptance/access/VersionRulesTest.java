@@ -7,6 +7,8 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.main.QuorateCli;
 import io.quorate.system.harness.Await;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,10 +19,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An owner keeps, compares, puts back and purges versions with the CLI. */
+@SlowTest
+@Tag(Suite.BASE)
 final class VersionRulesTest {
   @TempDir static Path directory;
   @AutoClose private static TwoTenants cluster;

@@ -2,17 +2,22 @@ package io.quorate.system.fault.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A damage that changes nothing would make every damage test pass. */
+@SlowTest
+@Tag(Suite.BASE)
 final class FileDamageTest {
   @TempDir Path directory;
 

@@ -11,6 +11,8 @@ import io.quorate.storage.background.backup.files.S3Files;
 import io.quorate.storage.background.backup.files.S3Server;
 import io.quorate.storage.platform.config.BackupConfig.Addressing;
 import io.quorate.storage.platform.config.BackupConfig.S3Bucket;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * How a node finds its bucket and its credentials. The SDK reads them from the environment, so each
  * test runs a process, which can resolve only the names in a hosts file of its own.
  */
+@SlowTest
+@Tag(Suite.BASE)
 class S3AccessTest {
   private static final String ROLE = "arn:aws:iam::123456789012:role/backups";
 

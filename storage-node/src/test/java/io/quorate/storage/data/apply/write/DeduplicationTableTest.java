@@ -114,6 +114,8 @@ class DeduplicationTableTest {
 
   /** The checksum is that of the release that kept all rows on the heap. */
   @Test
+  @SlowTest
+  @Tag(Suite.BASE)
   void expiryAndEvictionAreTheSameAsInEarlierReleases() {
     requests = new DeduplicationTable(store, writer, 150 * TEN);
     java.util.Random random = new java.util.Random(1);
