@@ -91,6 +91,9 @@ final class LargeBench extends Benchmark {
     if (etcdSizes != null && !sizes.containsAll(etcdSizes)) {
       throw new IllegalArgumentException("--etcd-keys has a size that --keys lacks");
     }
+    if (page.isWritten() && sizes.size() > 1) {
+      throw new IllegalArgumentException("--write needs a single size in --keys");
+    }
     String other = isWithoutEtcd ? "" : " The other system is " + EtcdSide.version() + ".";
     LargeResults results = new LargeResults();
     for (int round = 1; round <= rounds; round++) {
@@ -110,7 +113,7 @@ final class LargeBench extends Benchmark {
     }
   }
 
-  /** The manual has the comparison at one size, and the growth between several. */
+  /** The manual has the comparison at one size. The growth between several is only printed. */
   private void publish(LargeResults results, String note) throws IOException {
     ResultTable comparison = results.comparison();
     comparison.note(note);
@@ -121,6 +124,6 @@ final class LargeBench extends Benchmark {
     System.out.println(comparison.text());
     ResultTable growth = results.growth();
     growth.note(note);
-    page.publish("growth", growth);
+    System.out.println("\n" + growth.text(page.caption()) + "\n");
   }
 }

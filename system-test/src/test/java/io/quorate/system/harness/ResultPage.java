@@ -32,6 +32,11 @@ public final class ResultPage {
     this.file = Distribution.find().root().resolve("docs").resolve(name);
   }
 
+  /** Whether the command was asked to update the page. */
+  public boolean isWritten() {
+    return isWritten;
+  }
+
   /** When, with which command and on what hardware the figures were measured. */
   public String caption() throws IOException {
     CommandSpec script = command.root();
