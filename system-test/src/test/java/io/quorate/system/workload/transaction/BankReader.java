@@ -108,9 +108,10 @@ public final class BankReader implements AutoCloseable {
     };
   }
 
+  /** At least a millisecond ago, because a gateway rejects its present time. */
   private Instant pastTime() {
     long nowMs = System.currentTimeMillis();
-    return Instant.ofEpochMilli(Math.max(sinceMs, nowMs - random.nextInt(5_000)));
+    return Instant.ofEpochMilli(Math.max(sinceMs, nowMs - 1 - random.nextInt(5_000)));
   }
 
   /**
