@@ -63,10 +63,13 @@ public enum FormatLevel {
    * Request ids that outlast their responses, conditional changes of rights, rejoining nodes,
    * changes of a TTL without the value, parallel commits, registered machines, and leader zones.
    */
-  OPERATIONS(15);
+  OPERATIONS(15),
+
+  /** Shared client CAs, many roles in one tenant, and deletions of large ranges. */
+  FLEET(16);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = OPERATIONS;
+  public static final FormatLevel SUPPORTED = FLEET;
 
   private final int number;
 
