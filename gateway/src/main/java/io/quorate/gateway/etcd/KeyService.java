@@ -168,13 +168,44 @@ record KeyService(
             deadline ->
                 Future.succeededFuture()
                     .compose(now -> transactions.commit(caller, remote, unnamed, txn, deadline)))
-        .recover(failure -> Future.failedFuture(explained(failure)))
         .map(
             committed ->
                 translation
                     .response(request, committed)
                     .setHeader(call.header(committed.revision()))
-                    .build());
+                    .build())
+        .recover(failure -> inSteps(call, request, failure));
+  }
+
+  /**
+   * Handles a transaction that has failed. If it was too large and may run in steps, it is run
+   * without its deletions, which then follow.
+   */
+  private Future<TxnResponse> inSteps(EtcdCall call, TxnRequest request, Throwable failure) {
+    ErrorCode code = Problems.codeOf(failure);
+    boolean isTooLarge = code == ErrorCode.RANGE_TOO_LARGE || code == ErrorCode.PAYLOAD_TOO_LARGE;
+    boolean inSuccess = isTooLarge && LargeDeletion.mayRun(request, request.getSuccessList());
+    boolean inFailure = isTooLarge && LargeDeletion.mayRun(request, request.getFailureList());
+    if (!inSuccess && !inFailure) {
+      return Future.failedFuture(explained(failure));
+    }
+    TxnRequest.Builder rest = request.toBuilder();
+    if (inSuccess) {
+      rest.clearSuccess();
+    }
+    if (inFailure) {
+      rest.clearFailure();
+    }
+    LargeDeletion deletion = new LargeDeletion(call, store, plane, journal);
+    return txn(call, rest.build())
+        .compose(
+            compared -> {
+              boolean succeeded = compared.getSucceeded();
+              return (succeeded ? inSuccess : inFailure)
+                  ? deletion.run(
+                      succeeded ? request.getSuccessList() : request.getFailureList(), compared)
+                  : Future.succeededFuture(compared);
+            });
   }
 
   private static Throwable explained(Throwable failure) {
@@ -183,7 +214,7 @@ record KeyService(
       case RANGE_TOO_LARGE ->
           EtcdException.own(
               GrpcStatus.FAILED_PRECONDITION,
-              "the ranges of one write are limited to %s keys and 8 MiB; nothing was changed. Use smaller ranges, or: quorate kv delete --prefix"
+              "the ranges of one transaction are limited to %s keys and 8 MiB; nothing was changed. Use smaller ranges, or send a large DeleteRange by itself"
                   .formatted(Limits.MAX_TXN_RANGE_KEYS));
       case PAYLOAD_TOO_LARGE ->
           EtcdException.own(

@@ -24,7 +24,7 @@ import java.util.function.LongFunction;
  */
 final class RangePages {
   /** The rows of larger pages outlive young collections, at the node and here. */
-  private static final int PAGE_BYTES = 512 << 10;
+  static final int PAGE_BYTES = 512 << 10;
 
   private static final int[] SHARD = {0};
 

@@ -108,7 +108,7 @@ record Ranges(TenantStore store, DataPlane plane) {
     return selection.bytes() + (long) ROW_BYTES * selection.size();
   }
 
-  private static long heapBytes(List<Entry> rows) {
+  static long heapBytes(List<Entry> rows) {
     long bytes = 0;
     for (Entry row : rows) {
       bytes += ROW_BYTES + row.bytes();

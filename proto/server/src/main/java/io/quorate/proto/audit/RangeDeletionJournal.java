@@ -2,6 +2,7 @@ package io.quorate.proto.audit;
 
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
@@ -88,8 +89,8 @@ public final class RangeDeletionJournal {
       } else if (steps.get(i) instanceof TxnStep.DeleteRange range
           && results.get(i) instanceof StepResult.Deleted deleted
           && deleted.count() > 0) {
-        String target = KeyEvents.range(range.start(), range.end());
-        add(new Line(actor.get(), "kv.delete_range", target, "ok"), deleted.count(), before.get());
+        KeyRange keys = new KeyRange(range.start(), range.end());
+        rangeDeleted(actor.get(), keys, "ok", deleted.count(), before.get());
       }
     }
   }
@@ -104,6 +105,13 @@ public final class RangeDeletionJournal {
   public void prefixDeleted(
       Actor actor, byte[] prefix, String result, long keys, PriorState before) {
     add(new Line(actor, "kv.delete_prefix", KeyEvents.prefix(prefix), result), keys, before);
+  }
+
+  /** As {@link #prefixDeleted}, for a range. */
+  public void rangeDeleted(
+      Actor actor, KeyRange range, String result, long keys, PriorState before) {
+    String target = KeyEvents.range(range.start(), range.end());
+    add(new Line(actor, "kv.delete_range", target, result), keys, before);
   }
 
   /** Notes that kept versions of a key or a prefix were deleted. */

@@ -65,7 +65,7 @@ public enum FormatLevel {
    */
   OPERATIONS(15),
 
-  /** Shared client CAs, many roles in one tenant, and deletions of large ranges. */
+  /** Shared client CAs, and many roles in one tenant. */
   FLEET(16);
 
   /** The highest level that this version understands. */
