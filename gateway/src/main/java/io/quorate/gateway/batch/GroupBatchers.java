@@ -20,6 +20,7 @@ final class GroupBatchers {
   private final ResponseSizes values = new ResponseSizes();
   private final ResponseSizes pages = new ResponseSizes();
   private final ResponseSizes outcomes = new ResponseSizes();
+  private final ResponseSizes leases = new ResponseSizes();
   private final Map<String, Group> groups = new HashMap<>();
 
   private static final class Group {
@@ -52,10 +53,12 @@ final class GroupBatchers {
     return values;
   }
 
-  /** Response sizes are estimated separately for writes, gets and scans. */
+  /** Response sizes are estimated separately for writes, gets, scans and leases. */
   ResponseSizes sizes(BatchType<?, ?> type) {
     if (type.traits().writes()) {
       return outcomes;
+    } else if (type == ReadBatches.LEASES) {
+      return leases;
     }
     return type.traits().isAlone() ? pages : values;
   }

@@ -30,7 +30,9 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   LARGE_STALE_GETS(true, true, 16, 4),
   SCANS(false, false, 1, 4),
   STALE_SCANS(true, false, 1, 4),
-  CHANGES(false, false, 1, 8);
+  CHANGES(false, false, 1, 8),
+  /** Reads of one lease. A renewal by a user with limited rights needs one. */
+  LEASES(false, false, 1, 8);
 
   /** From this size on, transferring a value takes longer than most whole gets. */
   private static final int LARGE_BYTES = 32 << 10;
@@ -59,6 +61,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
       return ofGet(false, get.withoutValue() ? 0 : expectedBytes);
     } else if (read instanceof ReadOperation.TenantState) {
       return GETS;
+    } else if (read.plain() instanceof ReadOperation.Lease) {
+      return LEASES;
     }
     return read instanceof ReadOperation.EndPolls ? CHANGES : SCANS;
   }

@@ -67,7 +67,7 @@ public final class TxnRoute {
       long deadlineNanos) {
     Authorizer.require(caller, txn);
     int tenantId = caller.tenantId();
-    if (!plane.hasRoomForValue(tenantId) && txn.reads()) {
+    if (!plane.hasRoomForValue(tenantId) && needsRoom(txn)) {
       throw DataPlane.noRoom();
     }
     // The rate limit is charged for the longer branch.
@@ -92,10 +92,24 @@ public final class TxnRoute {
                   committed);
               int bytes = valueBytes(committed);
               if (!plane.hasRoom(tenantId, bytes)) {
-                throw txn.writes() ? responseDropped() : DataPlane.noRoom();
+                throw branch(txn, committed.succeeded()).writes()
+                    ? responseDropped()
+                    : DataPlane.noRoom();
               }
               return plane.toSerialize(tenantId, rowCount(committed), bytes, committed);
             });
+  }
+
+  /**
+   * An update that reads its key only after a conflict usually returns nothing, so it need not wait
+   * for a buffer that lists have filled. After a conflict, it can still be rejected without effect.
+   */
+  private static boolean needsRoom(Txn txn) {
+    return branch(txn, true).reads() || (txn.reads() && branch(txn, false).writes());
+  }
+
+  private static Txn branch(Txn txn, boolean succeeded) {
+    return new Txn(List.of(), txn.branch(succeeded), List.of());
   }
 
   private static int rowCount(Outcome.Committed committed) {

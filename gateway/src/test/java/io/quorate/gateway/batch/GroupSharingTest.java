@@ -14,10 +14,20 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
+import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.LeaseKey;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
 import java.util.Arrays;
@@ -26,6 +36,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The frames that a dispatcher sends to a group that reports its work. */
 final class GroupSharingTest {
@@ -114,6 +125,52 @@ final class GroupSharingTest {
     nodes.last().written();
     loop.advance(20);
     assertThat(nodes.last().writes().get(0)).isInstanceOf(Operation.KeepLease.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCheckOfALeasesKeysDoesNotWaitBehindItsTenantsLists(boolean isShared) {
+    backlog(FormatLevel.LONG_RUNNING, isShared, Work.OPERATION, 0);
+    ReadOperation list =
+        new ReadOperation.Scan(
+            BUSY, new int[1], 1, 0, new byte[0], new byte[0], 500, 512 << 10, false, false);
+    read(list);
+    nodes.last().read(List.of(new ReadResult.Page(7, true, List.of(row(4 << 20)))));
+    for (int i = 0; i < 60; i++) {
+      read(list);
+    }
+
+    read(new ReadOperation.Lease(BUSY, 0, 1, 77, Limits.MAX_LEASE_PAGE, LeaseKey.FIRST));
+
+    assertThat(nodes.last().reads().get(0)).isInstanceOf(ReadOperation.Lease.class);
+    assertThat(nodes.last().patienceMs()).isZero();
+  }
+
+  private static Entry row(int bytes) {
+    return new Entry(new byte[1], new byte[bytes], 7, 7, 1);
+  }
+
+  private void read(ReadOperation read) {
+    dispatcher.read(BUSY, 0, epoch -> read, loop.nanoTime() + 1_000_000_000);
+    loop.run();
+  }
+
+  @Test
+  void updatesThatReadTheirKeyAfterAConflictShareAFrame() {
+    backlog(FormatLevel.LONG_RUNNING, true, Work.OPERATION, 0);
+    byte[] key = {'k'};
+    Txn update =
+        new Txn(
+            List.of(Compare.existence(key, Compare.Relation.EQUAL, true)),
+            List.of(new TxnStep.Put(key, new byte[500], Lifetime.ofLease(0))),
+            List.of(new TxnStep.Range(RangeQuery.of(key, Keys.successor(key), 1, false, false))));
+
+    for (int i = 0; i < 6; i++) {
+      send(new Operation.Transact(BUSY, 0, 1, update));
+    }
+    loop.advance(20);
+
+    assertThat(nodes.calls).extracting(call -> call.writes().size()).containsExactly(6);
   }
 
   @Test

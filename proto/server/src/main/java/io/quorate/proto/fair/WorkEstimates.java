@@ -1,7 +1,9 @@
 package io.quorate.proto.fair;
 
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
@@ -126,13 +128,19 @@ public final class WorkEstimates {
     for (TxnStep step : steps) {
       flags |=
           switch (step.kind()) {
-            case RANGE, DELETE_RANGE -> RANGE;
+            case RANGE -> isOneKey(((TxnStep.Range) step).query()) ? 0 : RANGE;
+            case DELETE_RANGE -> RANGE;
             case APPEND, EXPIRE -> REWRITE;
             case NESTED -> flagsOf(((TxnStep.Nested) step).txn());
             case GET, PUT, DELETE, INCREMENT, UPDATE, FAIL -> 0;
           };
     }
     return flags;
+  }
+
+  /** A get through etcd's API has this form. */
+  private static boolean isOneKey(RangeQuery query) {
+    return KeyRange.isOneKey(query.start(), query.end());
   }
 
   private static int shapeOf(ReadOperation read) {

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.fair.Contention;
+import io.quorate.proto.fair.FairQueue;
 import io.quorate.proto.fair.Work;
 import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.fair.WorkGate;
@@ -141,11 +142,30 @@ public final class GroupWork implements AutoCloseable {
           reader.read(estimate, reply -> complete(reads, reply, permit, done));
         };
     Runnable reject = () -> done.accept(new Reply.Failed<>(ErrorCode.OVERLOADED, OVERLOADED));
+    int line = lineOf(tenantId, reads, estimate);
     if (needsRound) {
-      readThreads.submit(tenantId, estimate, patienceMs, start, reject);
+      readThreads.submit(line, estimate, patienceMs, start, reject);
     } else {
-      readThreads.submitLocal(tenantId, estimate, patienceMs, start, reject);
+      readThreads.submitLocal(line, estimate, patienceMs, start, reject);
     }
+  }
+
+  /**
+   * The line of a frame in a fair queue. Light reads of single keys and leases are a part of
+   * renewals, so they don't wait behind their tenant's scans.
+   */
+  static int lineOf(int tenantId, List<ReadOperation> reads, long estimate) {
+    if (estimate > Work.TURN) {
+      return tenantId;
+    }
+    for (ReadOperation read : reads) {
+      if (!(read.plain() instanceof ReadOperation.Get
+          || read.plain() instanceof ReadOperation.Lease
+          || read instanceof ReadOperation.TenantState)) {
+        return tenantId;
+      }
+    }
+    return FairQueue.renewalsOf(tenantId);
   }
 
   private long estimate(List<ReadOperation> reads, long nowNanos) {

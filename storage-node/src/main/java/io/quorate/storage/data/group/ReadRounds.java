@@ -31,8 +31,8 @@ final class ReadRounds {
       return 1;
     }
 
-    /** The tenant of the reads; 0 for several tenants or an internal read. */
-    default int tenantId() {
+    /** Their {@linkplain GroupWork#lineOf line}; 0 for several tenants or an internal read. */
+    default int line() {
       return 0;
     }
 

@@ -151,16 +151,16 @@ final class ReadService {
   }
 
   private void execute(List<Waiting> ready) {
-    int tenantId = ready.get(0).tenantId();
+    int line = ready.get(0).line();
     long cost = 0;
     for (Waiting waiting : ready) {
-      tenantId = waiting.tenantId() == tenantId ? tenantId : 0;
+      line = waiting.line() == line ? line : 0;
       cost += waiting.cost();
     }
     long queuedNanos = clock.nanoTime();
     try {
       executor.execute(
-          new ReadTask(tenantId, cost, () -> runQueued(ready, queuedNanos), () -> refuse(ready)));
+          new ReadTask(line, cost, () -> runQueued(ready, queuedNanos), () -> refuse(ready)));
     } catch (RejectedExecutionException e) {
       refuse(ready);
     }
@@ -232,14 +232,14 @@ final class ReadService {
     }
 
     @Override
-    public int tenantId() {
+    public int line() {
       int tenantId = operations.isEmpty() ? 0 : operations.get(0).tenantId();
       for (ReadOperation operation : operations) {
         if (operation.tenantId() != tenantId) {
           return 0;
         }
       }
-      return tenantId;
+      return tenantId == 0 ? 0 : GroupWork.lineOf(tenantId, operations, estimate);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.Compare;
+import io.quorate.proto.op.LeaseKey;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.Operation;
@@ -24,6 +25,7 @@ import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.reads.FairReads;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -133,6 +135,32 @@ final class GroupWorkTest {
     }
 
     assertThat(started).hasSize(window);
+    fixture.monotonicMs.addAndGet(1_000); // Ends the sweeps of the queued reads.
+  }
+
+  @Test
+  void smallReadsWaitBehindTheirTenantsListsNeitherForATurnNorForAThread() {
+    fixture.write(append(QUIET));
+    List<Runnable> threads = new ArrayList<>();
+    fixture.readExecutor = new FairReads(threads::add, 1_000);
+    ReadOperation list = scan(0, 500, false);
+    fixture.group.work().estimates().correct(list, Work.TURN / 2);
+    for (int i = 0; i < 100; i++) {
+      fixture.group.read(new ReadFrames.Request("g1", true, List.of(list)), 1_000, reply -> {});
+    }
+    List<Reply<ReadResult>> replies = new ArrayList<>();
+
+    for (ReadOperation small :
+        List.of(
+            GroupFixture.get(0, "absent"),
+            new ReadOperation.Lease(TENANT, 0, EPOCH, 77, 10, LeaseKey.FIRST))) {
+      fixture.group.work().estimates().correct(small, Work.OPERATION);
+      fixture.group.read(new ReadFrames.Request("g1", true, List.of(small)), 1_000, replies::add);
+    }
+    assertThat(replies).as("the get needs no thread").hasSize(1);
+    threads.get(0).run();
+
+    assertThat(replies).hasSize(2).allMatch(Reply.Results.class::isInstance);
     fixture.monotonicMs.addAndGet(1_000); // Ends the sweeps of the queued reads.
   }
 
