@@ -2,11 +2,8 @@ package io.quorate.gateway.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.TxnRequest;
-import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.gateway.auth.Caller;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.auth.Callers;
@@ -17,6 +14,7 @@ import io.quorate.gateway.grpc.GrpcTimeout;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.quota.DelayingAdmission;
+import io.quorate.gateway.quota.DelayingAdmission.Priority;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.key.XxHash64;
 import io.vertx.core.AsyncResult;
@@ -41,8 +39,6 @@ final class CallAdmission {
 
   /** Less than the shortest idle time of a token. */
   private static final long KEEP_SESSIONS_MS = 3_000;
-
-  private static final ByteString HEALTH = ByteString.copyFromUtf8("health");
 
   private final DataPlane plane;
   private final TenantStore store;
@@ -140,18 +136,8 @@ final class CallAdmission {
   private <Q extends Message> void receive(Endpoint<Q> endpoint, EtcdCall call) {
     CallTransport transport = call.transport();
     int tenantId = call.tenantId();
-    BufferBudget.Share unread =
-        (endpoint.kind() == RouteClass.WATCH ? events : plane.answers()).of(tenantId);
-    boolean isUnary = endpoint.shape() == Endpoint.Shape.UNARY;
-    call.responses()
-        .meter(
-            (written, bytes) -> {
-              limits.transferred(tenantId, 0, bytes);
-              if (!isUnary || bytes > DataPlane.SMALL_RESPONSE_BYTES) {
-                unread.sending(bytes, written);
-              }
-            });
-    if (isUnary) {
+    meter(endpoint, call, Priority.NORMAL);
+    if (endpoint.shape() == Endpoint.Shape.UNARY) {
       long begunNanos = plane.nanoTime();
       call.responses()
           .whenOver(
@@ -185,6 +171,22 @@ final class CallAdmission {
         });
   }
 
+  /** Charges the call's responses to the byte limit, and to a buffer until they are read. */
+  private void meter(Endpoint<?> endpoint, EtcdCall call, Priority priority) {
+    int tenantId = call.tenantId();
+    BufferBudget.Share unread =
+        (endpoint.kind() == RouteClass.WATCH ? events : plane.answers()).of(tenantId);
+    boolean isUnary = endpoint.shape() == Endpoint.Shape.UNARY;
+    call.responses()
+        .meter(
+            (written, bytes) -> {
+              limits.transferred(tenantId, priority, 0, bytes);
+              if (!isUnary || bytes > DataPlane.SMALL_RESPONSE_BYTES) {
+                unread.sending(bytes, written);
+              }
+            });
+  }
+
   private Future<?> admit(Endpoint<?> endpoint, EtcdCall call, Message request) {
     // A call that has its message is complete, even if its client does not end the request.
     call.transport().allowStreaming();
@@ -200,27 +202,24 @@ final class CallAdmission {
             ? MAX_WAIT_NANOS
             : Math.min(
                 MAX_WAIT_NANOS, GrpcTimeout.nanos(call.transport().request(), MAX_WAIT_NANOS));
+    Priority priority = Priorities.of(request, isExchange);
+    if (priority == Priority.SMALL) {
+      meter(endpoint, call, priority);
+    }
     Future<?> admitted =
         limits
             .admit(
                 tenantId,
                 endpoint.kind(),
-                isUrgent(request, isExchange),
+                priority,
                 plane.nanoTime() + waitNanos,
                 call.responses()::isOver)
-            .onSuccess(now -> limits.transferred(tenantId, request.getSerializedSize(), 0))
+            .onSuccess(
+                now -> limits.transferred(tenantId, priority, request.getSerializedSize(), 0))
             .compose(now -> call.refreshCaller().mapEmpty());
     return endpoint.kind() == RouteClass.AUTH || endpoint.kind() == RouteClass.OTHER
         ? admitted
         : admitted.compose(now -> store.track(tenantId).mapEmpty());
-  }
-
-  /** A delay of renewals, progress requests or health checks would make a busy client fail. */
-  private static boolean isUrgent(Message request, boolean isExchange) {
-    if (request instanceof RangeRequest range) {
-      return range.getRangeEnd().isEmpty() && range.getKey().endsWith(HEALTH);
-    }
-    return isExchange && !(request instanceof WatchRequest watch && watch.hasCreateRequest());
   }
 
   static EtcdException noRequest() {

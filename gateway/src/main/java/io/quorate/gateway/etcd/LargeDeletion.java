@@ -120,7 +120,7 @@ final class LargeDeletion implements SteppedDeletion.Store {
     RangeQuery all = RangeQuery.of(range.start(), range.end(), RangeQuery.NO_LIMIT, false, false);
     return new RangePages(store, call.tenantId(), all, 0)
         .forEach(
-            call.responses(),
+            call.responses()::isOver,
             page -> {
               long bytes = Ranges.heapBytes(page);
               if (!call.tryHold(bytes)) {

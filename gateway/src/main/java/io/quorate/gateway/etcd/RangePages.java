@@ -2,7 +2,6 @@ package io.quorate.gateway.etcd;
 
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
-import io.quorate.gateway.etcd.rpc.Responses;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
@@ -15,6 +14,7 @@ import io.quorate.proto.op.StepResult;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -71,15 +71,15 @@ final class RangePages {
   /**
    * Passes each page to a sink, and reads the next one when the sink's result completes.
    *
-   * @param responses the reads end when this is over
+   * @param isOver the reads end when this holds
    */
-  Future<Void> forEach(Responses responses, Function<List<Entry>, Future<?>> sink) {
+  Future<Void> forEach(BooleanSupplier isOver, Function<List<Entry>, Future<?>> sink) {
     return Loops.whileTrue(
         () -> {
           if (hasAllRows()) {
             return Future.succeededFuture(false);
           }
-          return responses.isOver()
+          return isOver.getAsBoolean()
               ? EtcdError.STOPPED.failure()
               : next().compose(page -> sink.apply(page).map(true));
         });
@@ -142,19 +142,42 @@ final class RangePages {
   }
 
   /** Counts the whole range after its rows were read. The result has no rows. */
-  Future<StepResult.Rows> count(Responses responses) {
+  Future<StepResult.Rows> count(BooleanSupplier isOver) {
     long returned = rows;
+    // The first read has checked that the revision is readable.
+    boolean isPage = returned > 0 && !isExhausted;
+    RangeCounts.Range rest = isPage ? range(start, end) : null;
+    Long known = isPage ? store.counts().find(range(query.start(), query.end())) : null;
+    if (known != null) {
+      rows = known;
+      isExhausted = true;
+    }
     return Loops.whileTrue(
             () -> {
               if (isExhausted) {
                 return Future.succeededFuture(false);
               }
-              return responses.isOver()
+              return isOver.getAsBoolean()
                   ? EtcdError.STOPPED.failure()
                   : read(epoch -> new ReadOperation.Count(tenantId, 0, epoch, revision, start, end))
                       .map(result -> counted((ReadResult.Counted) result));
             })
-        .map(done -> new StepResult.Rows(rows, query.limit() > 0 && rows > returned, List.of()));
+        .map(
+            done -> {
+              if (rest != null) {
+                store.counts().add(rest, rows - returned);
+              }
+              return new StepResult.Rows(rows, query.limit() > 0 && rows > returned, List.of());
+            });
+  }
+
+  /** A client continues a list at the revision that the header of its first page has. */
+  private RangeCounts.Range range(byte[] from, byte[] to) {
+    return new RangeCounts.Range(
+        tenantId,
+        requested > 0 ? requested : tenantRevision,
+        Messages.wrap(from),
+        Messages.wrap(to));
   }
 
   private boolean counted(ReadResult.Counted part) {

@@ -54,13 +54,13 @@ record Ranges(TenantStore store, DataPlane plane) {
     List<Entry> rows = new ArrayList<>();
     return pages
         .forEach(
-            call.responses(),
+            call.responses()::isOver,
             page -> {
               call.hold(heapBytes(page));
               rows.addAll(page);
               return Future.succeededFuture();
             })
-        .compose(read -> pages.count(call.responses()))
+        .compose(read -> pages.count(call.responses()::isOver))
         .map(
             total ->
                 new Found(
@@ -94,7 +94,7 @@ record Ranges(TenantStore store, DataPlane plane) {
     RangeSelection selection = new RangeSelection(query);
     return pages
         .forEach(
-            call.responses(),
+            call.responses()::isOver,
             page -> {
               long before = heapBytes(selection);
               page.forEach(selection::add);
@@ -160,8 +160,8 @@ record Ranges(TenantStore store, DataPlane plane) {
           return Future.succeededFuture();
         };
     return whenRoom(call)
-        .compose(room -> pages.forEach(responses, sink))
-        .compose(sent -> pages.count(responses))
+        .compose(room -> pages.forEach(responses::isOver, sink))
+        .compose(sent -> pages.count(responses::isOver))
         .map(total -> last.mergeFrom(Messages.response(call.header(pages.tenantRevision()), total)))
         .onSuccess(complete -> responses.end(chunk(complete.build())));
   }
@@ -203,8 +203,8 @@ record Ranges(TenantStore store, DataPlane plane) {
 
     Future<?> send() {
       return pages
-          .forEach(call.responses(), this::add)
-          .compose(read -> pages.count(call.responses()))
+          .forEach(call.responses()::isOver, this::add)
+          .compose(read -> pages.count(call.responses()::isOver))
           .compose(this::respond);
     }
 
@@ -240,7 +240,7 @@ record Ranges(TenantStore store, DataPlane plane) {
                   pages
                       .again()
                       .forEach(
-                          responses,
+                          responses::isOver,
                           page -> paced(call, responses.sendPart(Messages.rows(page).build()))))
           .onSuccess(sent -> responses.end());
     }

@@ -44,6 +44,8 @@ final class TenantStore {
   private final Cache<Integer, Tenant> tenants =
       Caffeine.newBuilder().maximumSize(MAX_TENANTS).executor(Runnable::run).build();
 
+  private final RangeCounts counts = new RangeCounts();
+
   private static final class Tenant {
     @Nullable Future<?> tracked;
     long emptyAt;
@@ -54,6 +56,10 @@ final class TenantStore {
   TenantStore(DataPlane plane) {
     this.plane = plane;
     this.dispatcher = plane.dispatcher();
+  }
+
+  RangeCounts counts() {
+    return counts;
   }
 
   private Tenant tenant(int tenantId) {

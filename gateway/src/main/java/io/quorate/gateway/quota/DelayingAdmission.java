@@ -32,11 +32,30 @@ public final class DelayingAdmission {
   private final GatewayMetrics metrics;
   private final LoopTimer timer;
 
-  /** Only tenants with waiting requests have a queue. */
-  private final Map<Integer, Deque<Waiting>> queues = new HashMap<>();
+  /** Only tenants with waiting requests have queues. */
+  private final Map<Integer, Queues> queues = new HashMap<>();
+
+  /** How a request competes with the other requests of its tenant. */
+  public enum Priority {
+    /** It skips the queues, which puts its tenant into debt. At the debt's cap, it is small. */
+    URGENT,
+    /** It takes turns with the normal requests, and has a reserved part of the byte limit. */
+    SMALL,
+    NORMAL
+  }
 
   private record Waiting(
       RouteClass kind, long deadlineNanos, BooleanSupplier isGone, Promise<Void> admitted) {}
+
+  private static final class Queues {
+    final Deque<Waiting> small = new ArrayDeque<>();
+    final Deque<Waiting> normal = new ArrayDeque<>();
+    boolean isTurnOfSmall = true;
+
+    Deque<Waiting> of(boolean isSmall) {
+      return isSmall ? small : normal;
+    }
+  }
 
   public DelayingAdmission(
       TenantMeters meters,
@@ -52,55 +71,74 @@ public final class DelayingAdmission {
   /**
    * Admits a request as soon as its tenant's limits allow it.
    *
-   * @param isUrgent whether the request may skip the queue, which puts its tenant into debt. It
-   *     waits like others once that debt has reached its cap.
    * @param isGone whether the client has given up, so that the request costs nothing
    * @return fails with RATE_LIMITED
    */
   public Future<Void> admit(
-      int tenantId, RouteClass kind, boolean isUrgent, long deadlineNanos, BooleanSupplier isGone) {
+      int tenantId,
+      RouteClass kind,
+      Priority priority,
+      long deadlineNanos,
+      BooleanSupplier isGone) {
     TenantMeter tenant = meters.of(tenantId);
     long nowNanos = timer.nanoTime();
-    Deque<Waiting> queue = queues.get(tenantId);
-    if (isUrgent
+    Queues waiting = queues.get(tenantId);
+    boolean isSmall = priority != Priority.NORMAL;
+    if (priority == Priority.URGENT
         ? tenant.requests().borrow(1, nowNanos)
-        : queue == null && take(tenant, nowNanos)) {
+        : waiting == null && take(tenant, isSmall, nowNanos)) {
       tenant.served(kind);
       return Future.succeededFuture();
     }
-    if (queue == null) {
-      queue = new ArrayDeque<>();
-      queues.put(tenantId, queue);
+    if (waiting == null) {
+      waiting = new Queues();
+      queues.put(tenantId, waiting);
       timer.schedule(RETRY_MS, () -> drain(tenantId));
-    } else if (queue.size() >= MAX_WAITING) {
+    } else if (waiting.of(isSmall).size() >= MAX_WAITING) {
       return Future.failedFuture(rejection(tenant));
     }
     Promise<Void> admitted = Promise.promise();
-    queue.add(new Waiting(kind, deadlineNanos, isGone, admitted));
+    waiting.of(isSmall).add(new Waiting(kind, deadlineNanos, isGone, admitted));
     tenant.delayed();
     return admitted.future();
   }
 
-  private static boolean take(TenantMeter tenant, long nowNanos) {
-    return tenant.bytes().hasAny(nowNanos) && tenant.requests().take(1, nowNanos);
+  private static boolean take(TenantMeter tenant, boolean isSmall, long nowNanos) {
+    return (tenant.bytes().hasAny(nowNanos) || (isSmall && tenant.smallBytes().hasAny(nowNanos)))
+        && tenant.requests().take(1, nowNanos);
   }
 
   private void drain(int tenantId) {
     TenantMeter tenant = meters.of(tenantId);
-    Deque<Waiting> queue = requireNonNull(queues.get(tenantId));
-    for (Waiting first = queue.peek(); first != null; first = queue.peek()) {
-      long nowNanos = timer.nanoTime();
-      if (nowNanos - first.deadlineNanos() >= 0 || first.isGone().getAsBoolean()) {
-        queue.remove().admitted().fail(rejection(tenant));
-      } else if (take(tenant, nowNanos)) {
-        tenant.served(first.kind());
-        queue.remove().admitted().complete();
-      } else {
+    Queues waiting = requireNonNull(queues.get(tenantId));
+    while (!waiting.small.isEmpty() || !waiting.normal.isEmpty()) {
+      boolean isSmall = waiting.isTurnOfSmall;
+      if (!endFirst(tenant, waiting, isSmall) && !endFirst(tenant, waiting, !isSmall)) {
         timer.schedule(RETRY_MS, () -> drain(tenantId));
         return;
       }
     }
     queues.remove(tenantId);
+  }
+
+  /** Admits or rejects the first request of one queue; false if it has none that can leave. */
+  private boolean endFirst(TenantMeter tenant, Queues waiting, boolean isSmall) {
+    Deque<Waiting> queue = waiting.of(isSmall);
+    Waiting first = queue.peek();
+    if (first == null) {
+      return false;
+    }
+    long nowNanos = timer.nanoTime();
+    if (nowNanos - first.deadlineNanos() >= 0 || first.isGone().getAsBoolean()) {
+      queue.remove().admitted().fail(rejection(tenant));
+    } else if (take(tenant, isSmall, nowNanos)) {
+      tenant.served(first.kind());
+      waiting.isTurnOfSmall = !isSmall;
+      queue.remove().admitted().complete();
+    } else {
+      return false;
+    }
+    return true;
   }
 
   private QuorateException rejection(TenantMeter tenant) {
@@ -115,8 +153,13 @@ public final class DelayingAdmission {
   }
 
   /** Charges the bytes that a request has received or sent. */
-  public void transferred(int tenantId, long in, long out) {
-    meters.of(tenantId).transferred(in, out, timer.nanoTime());
+  public void transferred(int tenantId, Priority priority, long in, long out) {
+    TenantMeter tenant = meters.of(tenantId);
+    long nowNanos = timer.nanoTime();
+    tenant.transferred(in, out, nowNanos);
+    if (priority == Priority.SMALL) {
+      tenant.smallBytes().charge(in + out, nowNanos);
+    }
   }
 
   /**

@@ -21,10 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class TenantMeter {
   private static final long TELL_IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final double SMALL_PART = 0.25;
 
   private final int tenantId;
   private final TokenBucket requests;
   private final TokenBucket bytes;
+
+  /** The part of {@link #bytes} that small requests may use even while lists have emptied it. */
+  private final TokenBucket smallBytes;
+
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger watches = new AtomicInteger();
   private final Map<RouteClass, LongAdder> served = new EnumMap<>(RouteClass.class);
@@ -67,6 +72,7 @@ final class TenantMeter {
     this.tenantId = tenantId;
     this.requests = new TokenBucket(nowNanos);
     this.bytes = new TokenBucket(nowNanos);
+    this.smallBytes = new TokenBucket(nowNanos);
     this.requestsPart = part;
     this.bytesPart = part;
     this.activeAtNanos = nowNanos;
@@ -85,6 +91,10 @@ final class TenantMeter {
 
   TokenBucket bytes() {
     return bytes;
+  }
+
+  TokenBucket smallBytes() {
+    return smallBytes;
   }
 
   /** Counts an admitted request. */
@@ -171,6 +181,7 @@ final class TenantMeter {
     limits = newLimits;
     requests.limit(newLimits.requestsPerSecond() * requestsPart);
     bytes.limit(newLimits.bytesPerSecond() * bytesPart);
+    smallBytes.limit(newLimits.bytesPerSecond() * bytesPart * SMALL_PART);
   }
 
   /** Returns the demand since the last call; null if there is nothing new to report. */
