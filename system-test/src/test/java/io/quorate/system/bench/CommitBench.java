@@ -47,6 +47,9 @@ final class CommitBench extends BenchmarkCommand {
   @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
   int roundCount = 1;
 
+  @Option(names = "--tls", description = "Use TLS for the clients and between the servers.")
+  boolean hasTls;
+
   @Parameters(
       index = "0",
       paramLabel = "COMMIT",
@@ -96,8 +99,8 @@ final class CommitBench extends BenchmarkCommand {
     Map<ComparedLoad, List<Round>> rounds = new LinkedHashMap<>();
     for (int round = 1; round <= roundCount; round++) {
       System.out.printf("round %d of %d%n", round, roundCount);
-      try (Side then = QuorateSide.start("compare-then", ofThen, hasEtcdPort);
-          Side now = QuorateSide.start("compare-now", ofNow, hasEtcdPort)) {
+      try (Side then = QuorateSide.start("compare-then", ofThen, hasEtcdPort, hasTls);
+          Side now = QuorateSide.start("compare-now", ofNow, hasEtcdPort, hasTls)) {
         ComparedLoad.fill(now, loads);
         ComparedLoad.fill(then, loads);
         for (ComparedLoad load : loads) {

@@ -41,6 +41,19 @@ enum ComparedLoad {
       "gRPC transaction of two puts in two groups, 8 connections × 32 streams",
       pairs(LoadSpec.Wire.PAIR_IN_TWO_GROUPS));
 
+  static final List<ComparedLoad> MAIN_TABLE =
+      List.of(
+          HTTP_PUT_64,
+          PUT_1,
+          HTTP_GET_64,
+          SCAN_100,
+          GRPC_PUT,
+          GRPC_GET,
+          TXN_ONE_GROUP,
+          TXN_TWO_GROUPS,
+          ETCD_PUT,
+          ETCD_GET);
+
   static final String HELP =
       "Measure these of ${COMPLETION-CANDIDATES}. The default is ${DEFAULT-VALUE}.";
 
@@ -94,7 +107,7 @@ enum ComparedLoad {
       if ((isEtcdApi ? storedByEtcdApi : stored).add(workload.keySpace())) {
         System.out.println("storing the keys in " + side.name());
         if (isEtcdApi) {
-          EtcdApi.fill(side.etcdUrl(), workload);
+          EtcdApi.fill(side.http2(side.etcdUrl()), workload);
         } else {
           side.fill(workload);
         }

@@ -26,6 +26,11 @@ public final class CpuMeter {
 
   public CpuMeter(Map<String, Long> pids) throws IOException {
     this.pids = pids;
+    restart();
+  }
+
+  /** Forgets the time that was used so far. */
+  void restart() throws IOException {
     for (Map.Entry<String, Long> process : pids.entrySet()) {
       startMicros.put(process.getKey(), ProcessUsage.cpuMicros(process.getValue()));
     }

@@ -1,5 +1,6 @@
 package io.quorate.system.bench;
 
+import io.quorate.system.bench.etcd.EtcdPeer.Security;
 import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -22,6 +24,9 @@ final class EtcdBench extends Benchmark {
   @Mixin final ResultPage page = new ResultPage(PAGE);
   @Mixin final MeasuringLoop loop = new MeasuringLoop();
   @Mixin final LoadSelection selection = new LoadSelection();
+
+  @Option(names = "--plaintext", description = "Run both systems without TLS.")
+  boolean isPlaintext;
 
   @Parameters(
       paramLabel = "LOAD",
@@ -41,10 +46,13 @@ final class EtcdBench extends Benchmark {
     BestOfEtcd ofEtcd = new BestOfEtcd();
     Comparison comparison = new Comparison();
     comparison.table().note("The other system is " + EtcdSide.version() + ".");
-    try (Side etcd = new EtcdSide("compare-etcd")) {
+    comparison.table().note(isPlaintext ? "Neither system uses TLS." : "Both systems use TLS.");
+    try (Side etcd =
+        new EtcdSide("compare-etcd", isPlaintext ? Security.PLAINTEXT : Security.TLS)) {
       ColdStart coldEtcd = coldStart(etcd, loads);
       try (Side quorate =
-          QuorateSide.start("compare-quorate", Map.of(), ComparedLoad.needEtcdPort(loads))) {
+          QuorateSide.start(
+              "compare-quorate", Map.of(), ComparedLoad.needEtcdPort(loads), !isPlaintext)) {
         ColdStart cold = coldStart(quorate, loads);
         ComparedLoad.fill(quorate, loads);
         ComparedLoad.fill(etcd, loads);

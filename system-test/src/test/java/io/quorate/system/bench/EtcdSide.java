@@ -2,9 +2,9 @@ package io.quorate.system.bench;
 
 import io.quorate.cli.bench.http1.Http1Protocol;
 import io.quorate.cli.bench.load.Protocol;
-import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
+import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.system.bench.etcd.EtcdApi;
 import io.quorate.system.bench.etcd.EtcdHttp;
 import io.quorate.system.bench.etcd.EtcdPeer;
@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Three members of etcd; the load goes to their leader, which is the shortest way. */
 public final class EtcdSide implements Side {
@@ -27,13 +28,22 @@ public final class EtcdSide implements Side {
   private URI leader;
 
   public EtcdSide(String name) throws IOException, InterruptedException {
-    this(name, Collections.nCopies(3, EtcdPeer.Host.LOOPBACK));
+    this(name, EtcdPeer.Security.PLAINTEXT);
+  }
+
+  EtcdSide(String name, EtcdPeer.Security security) throws IOException, InterruptedException {
+    this(name, Collections.nCopies(3, EtcdPeer.Host.LOOPBACK), security);
   }
 
   EtcdSide(String name, List<EtcdPeer.Host> hosts) throws IOException, InterruptedException {
+    this(name, hosts, EtcdPeer.Security.PLAINTEXT);
+  }
+
+  private EtcdSide(String name, List<EtcdPeer.Host> hosts, EtcdPeer.Security security)
+      throws IOException, InterruptedException {
     directory = Distribution.find().workDirectory(name);
     Distribution.deleteTree(directory);
-    peer = new EtcdPeer(directory, hosts);
+    peer = new EtcdPeer(directory, hosts, security, List.of());
     leader = peer.awaitLeader();
   }
 
@@ -64,6 +74,11 @@ public final class EtcdSide implements Side {
   }
 
   @Override
+  public Optional<Path> authority() {
+    return peer.authority().map(CertificateAuthority::certificateFile);
+  }
+
+  @Override
   public Map<String, Long> pids() {
     return peer.pids();
   }
@@ -72,19 +87,19 @@ public final class EtcdSide implements Side {
   public Protocol protocol(LoadSpec load) {
     return switch (load.wire()) {
       case HTTP -> http(load.workload());
-      case GRPC, ETCD, ETCD_TXN -> EtcdApi.protocol(leader, load);
-      case PAIR_IN_ONE_GROUP, PAIR_IN_TWO_GROUPS -> PairTransactions.ofEtcd(leader, load);
+      case GRPC, ETCD, ETCD_TXN -> EtcdApi.protocol(http2(leader), load);
+      case PAIR_IN_ONE_GROUP, PAIR_IN_TWO_GROUPS -> PairTransactions.ofEtcd(http2(leader), load);
     };
   }
 
   private Protocol http(Workload workload) {
     ValuePool values = workload.values();
-    return new Http1Protocol(Server.http1(leader), () -> new EtcdHttp(workload, values));
+    return new Http1Protocol(http1(peer.httpUrl(leader)), () -> new EtcdHttp(workload, values));
   }
 
   @Override
   public void fill(Workload workload) throws IOException, InterruptedException {
-    EtcdApi.fill(leader, workload);
+    EtcdApi.fill(http2(leader), workload);
   }
 
   @Override

@@ -11,8 +11,14 @@ final class LoadSelection {
   @Option(names = "--all", description = "Measure all loads.")
   boolean isAll;
 
+  @Option(names = "--main", description = "Measure the loads of the manual's main table.")
+  boolean isMain;
+
   List<ComparedLoad> of(List<ComparedLoad> named) {
-    return isAll ? List.of(ComparedLoad.values()) : named;
+    if (isAll) {
+      return List.of(ComparedLoad.values());
+    }
+    return isMain ? ComparedLoad.MAIN_TABLE : named;
   }
 
   Requirements requirements(List<ComparedLoad> named, int clusters) {

@@ -24,7 +24,6 @@ import io.quorate.system.bench.etcd.EtcdGrpc;
 import io.quorate.system.workload.LoadSpec;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnPut;
-import java.net.URI;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
@@ -48,12 +47,12 @@ record PairTransactions(
     BiFunction<List<ByteString>, ByteString, Message> request)
     implements GrpcTarget {
 
-  static Protocol ofEtcd(URI url, LoadSpec load) {
+  static Protocol ofEtcd(Server server, LoadSpec load) {
     Workload workload = load.workload();
     ValuePool values = workload.values();
     IntUnaryOperator next = key -> (int) ((key + 1) % workload.keys());
     return new GrpcProtocol(
-        Server.http2(url),
+        server,
         load.streams(),
         () ->
             new PairTransactions(
@@ -67,12 +66,12 @@ record PairTransactions(
 
   /** For a tenant whose shards are in these groups. */
   static Protocol ofQuorate(
-      URI url, LoadSpec load, List<String> groups, Supplier<String> authorization) {
+      Server server, LoadSpec load, List<String> groups, Supplier<String> authorization) {
     Workload workload = load.workload();
     ValuePool values = workload.values();
     int[] partners = partners(workload, groups, load.wire() == LoadSpec.Wire.PAIR_IN_ONE_GROUP);
     return new GrpcProtocol(
-        Server.http2(url),
+        server,
         load.streams(),
         () ->
             new PairTransactions(

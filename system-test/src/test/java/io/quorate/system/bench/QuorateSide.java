@@ -7,7 +7,6 @@ import io.quorate.cli.bench.load.Protocol;
 import io.quorate.cli.bench.target.QuorateGrpc;
 import io.quorate.cli.bench.target.QuorateHttp;
 import io.quorate.cli.bench.target.RenewedToken;
-import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.dev.DevCommand;
@@ -19,6 +18,7 @@ import io.quorate.system.move.Moves;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class QuorateSide implements Side {
     this.cluster = cluster;
     this.url = cluster.url();
     this.etcdUrl = cluster.etcdUrl();
-    this.client = QuorateClient.builder(url).timeout(BATCH_TIMEOUT).build();
+    this.client = cluster.clientBuilder().timeout(BATCH_TIMEOUT).build();
     var unused = client.auth().login("default", "admin", cluster.password());
     this.credentials = new RenewedToken(client.auth()::accessToken, System.err::println);
   }
@@ -48,8 +48,15 @@ public final class QuorateSide implements Side {
   /** Starts a cluster with the default number of groups of {@code quorate dev}. */
   public static QuorateSide start(String name, Map<String, String> environment, boolean hasEtcdPort)
       throws IOException, InterruptedException {
+    return start(name, environment, hasEtcdPort, false);
+  }
+
+  /** The same, optionally with TLS for clients and between the servers. */
+  public static QuorateSide start(
+      String name, Map<String, String> environment, boolean hasEtcdPort, boolean hasTls)
+      throws IOException, InterruptedException {
     int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
-    DevCluster.Options options = new DevCluster.Options(groups, environment);
+    DevCluster.Options options = new DevCluster.Options(groups, environment, hasTls);
     return balanced(
         DevCluster.start(
             name, options, data -> {}, hasEtcdPort ? List.of("--etcd", "0") : List.of()));
@@ -98,6 +105,11 @@ public final class QuorateSide implements Side {
     return etcdUrl.orElseThrow(() -> new IllegalStateException("the cluster has no etcd port"));
   }
 
+  @Override
+  public Optional<Path> authority() {
+    return cluster.authority();
+  }
+
   public static Map<String, Long> pids(DevCluster cluster) {
     Map<String, Long> pids = new LinkedHashMap<>();
     pids.put("gateway", cluster.gateway().pid());
@@ -114,16 +126,13 @@ public final class QuorateSide implements Side {
     return switch (load.wire()) {
       case HTTP ->
           new Http1Protocol(
-              Server.http1(url),
-              () -> new QuorateHttp(workload, values, url.getAuthority(), credentials));
-      case ETCD, ETCD_TXN -> EtcdApi.protocol(etcdUrl(), load);
+              http1(url), () -> new QuorateHttp(workload, values, url.getAuthority(), credentials));
+      case ETCD, ETCD_TXN -> EtcdApi.protocol(http2(etcdUrl()), load);
       case PAIR_IN_ONE_GROUP, PAIR_IN_TWO_GROUPS ->
-          PairTransactions.ofQuorate(url, load, groupsOfShards(), credentials);
+          PairTransactions.ofQuorate(http2(url), load, groupsOfShards(), credentials);
       case GRPC ->
           new GrpcProtocol(
-              Server.http2(url),
-              load.streams(),
-              () -> new QuorateGrpc(workload, values, credentials));
+              http2(url), load.streams(), () -> new QuorateGrpc(workload, values, credentials));
     };
   }
 

@@ -1,11 +1,14 @@
 package io.quorate.system.bench;
 
 import io.quorate.cli.bench.load.Protocol;
+import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** A cluster to measure, of either make, on a fresh directory. For one thread. */
 public interface Side extends AutoCloseable {
@@ -25,6 +28,17 @@ public interface Side extends AutoCloseable {
 
   /** The address of its etcd API. */
   URI etcdUrl();
+
+  /** The file of the authority that has issued the servers' certificates; empty without TLS. */
+  Optional<Path> authority();
+
+  default Server http1(URI url) {
+    return Server.http1(url).trusting(authority().map(Path::toString).orElse(null));
+  }
+
+  default Server http2(URI url) {
+    return Server.http2(url).trusting(authority().map(Path::toString).orElse(null));
+  }
 
   Protocol protocol(LoadSpec load);
 

@@ -20,6 +20,36 @@ public record Subject(
   /** Sends requests for a time, and blocks meanwhile. */
   public interface Load {
     LoadResult run(Duration length) throws IOException, InterruptedException;
+
+    /** The same for a load that can keep its preparations out of a meter. */
+    default LoadResult run(Duration length, CpuMeter meter)
+        throws IOException, InterruptedException {
+      return run(length);
+    }
+  }
+
+  /** Each turn opens new connections, whose TLS handshakes are no cost of its operations. */
+  private record Generated(Side side, LoadSpec spec) implements Load {
+    @Override
+    public LoadResult run(Duration length) throws IOException, InterruptedException {
+      return run(length, new CpuMeter(Map.of()));
+    }
+
+    @Override
+    public LoadResult run(Duration length, CpuMeter meter)
+        throws IOException, InterruptedException {
+      LoadGenerator.Listener listener =
+          new LoadGenerator.Listener() {
+            @Override
+            public void connected() throws IOException {
+              meter.restart();
+            }
+
+            @Override
+            public void second(LoadResult second, boolean isWarmUp, long elapsedNanos) {}
+          };
+      return new LoadGenerator(spec.plan(length), side.protocol(spec), listener).run();
+    }
   }
 
   public static Subject of(String name, Side side, LoadSpec spec) {
@@ -27,7 +57,7 @@ public record Subject(
     return new Subject(
         name,
         side.pids(),
-        length -> LoadGenerator.run(spec.plan(length), side.protocol(spec)),
+        new Generated(side, spec),
         isQuorate,
         isQuorate && spec.workload().mix().puts() > 0);
   }
@@ -40,7 +70,7 @@ public record Subject(
   /** Applies the load once, and fails if no operation succeeds. */
   Measured run(Duration length) throws IOException, InterruptedException {
     CpuMeter meter = new CpuMeter(pids);
-    LoadResult result = load.run(length);
+    LoadResult result = load.run(length, meter);
     if (result.operations() == 0) {
       throw new IOException("no operation succeeded on " + name + ": " + result.errors());
     }

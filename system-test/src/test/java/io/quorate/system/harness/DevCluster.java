@@ -365,9 +365,20 @@ public final class DevCluster implements AutoCloseable {
 
   /** A Java client that is signed in as {@code admin} of a tenant, and retries for two minutes. */
   public QuorateClient client(String tenant) {
-    QuorateClient client = QuorateClient.builder(url).timeout(Duration.ofMinutes(2)).build();
+    QuorateClient client = clientBuilder().timeout(Duration.ofMinutes(2)).build();
     var unused = client.auth().login(tenant, "admin", password);
     return client;
+  }
+
+  /** A builder of a Java client that trusts the gateway. */
+  public QuorateClient.Builder clientBuilder() {
+    QuorateClient.Builder builder = QuorateClient.builder(url);
+    return authority().map(builder::ca).orElse(builder);
+  }
+
+  /** The file of the authority that has issued the servers' certificates; empty without TLS. */
+  public Optional<Path> authority() {
+    return options.tls() ? Optional.of(data.resolve("certs/ca.pem")) : Optional.empty();
   }
 
   /** A user of tenant {@code default}. */

@@ -27,6 +27,9 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
 
   /** Receives the progress of a run, on the thread that called it. */
   public interface Listener {
+    /** Called when all links are open, before the first operation. */
+    default void connected() throws IOException {}
+
     /**
      * Called about once a second.
      *
@@ -59,6 +62,7 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
       List<Link> links = new ArrayList<>();
       try {
         connect(threads, loops, links);
+        listener.connected();
         return measure(threads, loops, stall);
       } finally {
         // Close the links before their event loops shut down.

@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.wire;
 
 import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -52,7 +53,9 @@ public record Server(
   }
 
   SslContext sslContext() {
-    SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+    // The JDK's TLS takes more of the CPU time that the generator may share with the servers.
+    SslProvider provider = OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+    SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(provider);
     if (trust != null) {
       builder.trustManager(trust);
     }

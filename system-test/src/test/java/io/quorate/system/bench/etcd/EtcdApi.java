@@ -10,7 +10,6 @@ import io.quorate.cli.bench.workload.Workload;
 import io.quorate.system.workload.LoadPlans;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
-import java.net.URI;
 
 /** Loads by etcd's gRPC API, which both systems serve. */
 public final class EtcdApi {
@@ -22,21 +21,22 @@ public final class EtcdApi {
 
   private EtcdApi() {}
 
-  public static Protocol protocol(URI url, LoadSpec load) {
+  public static Protocol protocol(Server server, LoadSpec load) {
     ValuePool values = load.workload().values();
     boolean putsByTxn = load.wire() == LoadSpec.Wire.ETCD_TXN;
     return new GrpcProtocol(
-        Server.http2(url), load.streams(), () -> new EtcdGrpc(load.workload(), values, putsByTxn));
+        server, load.streams(), () -> new EtcdGrpc(load.workload(), values, putsByTxn));
   }
 
   /** Stores all keys of a workload. */
-  public static void fill(URI url, Workload workload) throws IOException, InterruptedException {
+  public static void fill(Server server, Workload workload)
+      throws IOException, InterruptedException {
     int streams = Math.min(FILL_STREAMS, FILL_BYTES_PER_CONNECTION / workload.valueBytes());
     LoadSpec load = new LoadSpec(workload, LoadSpec.Wire.ETCD, FILL_CONNECTIONS, streams, 0);
     LoadResult stored =
-        LoadGenerator.run(LoadPlans.filling(workload, FILL_CONNECTIONS), protocol(url, load));
+        LoadGenerator.run(LoadPlans.filling(workload, FILL_CONNECTIONS), protocol(server, load));
     if (stored.operations() != workload.keys()) {
-      throw new IOException(url + " has rejected keys: " + stored.errors());
+      throw new IOException(server + " has rejected keys: " + stored.errors());
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.system.bench.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.certs.CertificateAuthority;
+import io.quorate.proto.certs.CertificateKind;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
@@ -12,10 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
@@ -26,7 +30,10 @@ import java.util.stream.IntStream;
  */
 public final class EtcdPeer implements AutoCloseable {
 
-  private static final int FIRST_PORT = Integer.getInteger("etcd.port", 23790);
+  /** The benchmarks use fixed ports from this one on. */
+  public static final int FIRST_PORT = Integer.getInteger("etcd.port", 23790);
+
+  private static final String CERTIFICATE = "member";
 
   /**
    * Where a member runs.
@@ -37,9 +44,17 @@ public final class EtcdPeer implements AutoCloseable {
     public static final Host LOOPBACK = new Host("127.0.0.1", List.of());
   }
 
+  /** With TLS, the members also use mutual TLS between each other. */
+  public enum Security {
+    PLAINTEXT,
+    TLS,
+    CLIENT_CERTIFICATES
+  }
+
   private final Path directory;
+  private final Security security;
+  private final List<String> flags;
   private final List<Host> hosts;
-  private final String logLevel;
   private final Map<String, Process> members = new ConcurrentSkipListMap<>();
   private final Thread reaper =
       new Thread(() -> members.values().forEach(Process::destroyForcibly), "etcd-reaper");
@@ -56,15 +71,22 @@ public final class EtcdPeer implements AutoCloseable {
 
   /** The same with one member on each host. */
   public EtcdPeer(Path directory, List<Host> hosts) throws IOException, InterruptedException {
-    this(directory, hosts, "error");
+    this(directory, hosts, Security.PLAINTEXT, List.of());
   }
 
-  /** The same with another log level. */
-  public EtcdPeer(Path directory, List<Host> hosts, String logLevel)
+  /** The same with TLS, or with flags that add to the usual ones or override them. */
+  public EtcdPeer(Path directory, List<Host> hosts, Security security, List<String> flags)
       throws IOException, InterruptedException {
-    this.logLevel = logLevel;
+    this.security = security;
+    this.flags = flags;
     this.hosts = hosts;
     this.directory = Files.createDirectories(directory);
+    if (authority().isPresent()) {
+      CertificateAuthority authority = authority().orElseThrow();
+      authority.create();
+      List<String> addresses = hosts.stream().map(Host::address).distinct().toList();
+      authority.issue(CertificateKind.NODE, CERTIFICATE, List.of(), addresses, Duration.ofDays(2));
+    }
     Runtime.getRuntime().addShutdownHook(reaper);
     try {
       start();
@@ -75,14 +97,24 @@ public final class EtcdPeer implements AutoCloseable {
     }
   }
 
-  /** Starts all members on the data that they have, and does not wait for them. */
+  /** The authority of the members' certificates, and of their clients'; empty without TLS. */
+  public Optional<CertificateAuthority> authority() {
+    return security == Security.PLAINTEXT
+        ? Optional.empty()
+        : Optional.of(new CertificateAuthority(directory.resolve("certs")));
+  }
+
+  /** Starts the members that don't run on the data that they have, and does not wait for them. */
   public void start() throws IOException {
     StringBuilder cluster = new StringBuilder();
     for (int i = 0; i < hosts.size(); i++) {
       cluster.append(i == 0 ? "" : ",").append("e").append(i).append('=').append(peerUrl(i));
     }
     for (int i = 0; i < hosts.size(); i++) {
-      members.put("e" + i, member(i, cluster.toString()));
+      Process running = members.get("e" + i);
+      if (running == null || !running.isAlive()) {
+        members.put("e" + i, member(i, cluster.toString()));
+      }
     }
   }
 
@@ -92,6 +124,11 @@ public final class EtcdPeer implements AutoCloseable {
     for (Process process : members.values()) {
       process.waitFor();
     }
+  }
+
+  /** The process of the member with this client address. */
+  public Process process(URI clientUrl) {
+    return Objects.requireNonNull(members.get("e" + clientUrls().indexOf(clientUrl)));
   }
 
   private Process member(int i, String cluster) throws IOException {
@@ -117,7 +154,9 @@ public final class EtcdPeer implements AutoCloseable {
             "--quota-backend-bytes",
             "16000000000",
             "--log-level",
-            logLevel);
+            "error");
+    authority().ifPresent(authority -> builder.command().addAll(tlsFlags(i, authority)));
+    builder.command().addAll(flags);
     builder.command().addAll(0, hosts.get(i).entering());
     return builder
         .redirectErrorStream(true)
@@ -125,12 +164,50 @@ public final class EtcdPeer implements AutoCloseable {
         .start();
   }
 
+  private List<String> tlsFlags(int i, CertificateAuthority authority) {
+    List<String> all = new ArrayList<>();
+    all.add("--listen-client-http-urls=" + httpUrl(clientUrls().get(i)));
+    all.addAll(certificateFlags("--", authority, security == Security.CLIENT_CERTIFICATES));
+    all.addAll(certificateFlags("--peer-", authority, true));
+    return all;
+  }
+
+  private static List<String> certificateFlags(
+      String prefix, CertificateAuthority authority, boolean isMutual) {
+    List<String> all = new ArrayList<>();
+    all.add(prefix + "cert-file=" + authority.certificate(CERTIFICATE));
+    all.add(prefix + "key-file=" + authority.privateKey(CERTIFICATE));
+    if (isMutual) {
+      all.add(prefix + "client-cert-auth");
+      all.add(prefix + "trusted-ca-file=" + authority.certificateFile());
+    }
+    return all;
+  }
+
+  /**
+   * Where the member with this client address serves JSON and its probes. With TLS, that is a port
+   * of its own, as etcd recommends: on a shared port, gRPC would pass through Go's slower HTTP
+   * server. The port needs no client certificate.
+   */
+  public URI httpUrl(URI clientUrl) {
+    if (security == Security.PLAINTEXT) {
+      return clientUrl;
+    }
+    String scheme = security == Security.TLS ? "https://" : "http://";
+    return URI.create(
+        scheme + clientUrl.getHost() + ":" + (clientUrl.getPort() + 2 * hosts.size()));
+  }
+
+  private String scheme() {
+    return security == Security.PLAINTEXT ? "http://" : "https://";
+  }
+
   private String clientUrl(int i) {
-    return "http://" + hosts.get(i).address() + ":" + (FIRST_PORT + 2 * i);
+    return scheme() + hosts.get(i).address() + ":" + (FIRST_PORT + 2 * i);
   }
 
   private String peerUrl(int i) {
-    return "http://" + hosts.get(i).address() + ":" + (FIRST_PORT + 2 * i + 1);
+    return scheme() + hosts.get(i).address() + ":" + (FIRST_PORT + 2 * i + 1);
   }
 
   public List<URI> clientUrls() {
@@ -144,7 +221,7 @@ public final class EtcdPeer implements AutoCloseable {
 
   private Optional<URI> leader() throws IOException {
     for (URI url : clientUrls()) {
-      try (HttpConnection connection = new HttpConnection(url, 2_000)) {
+      try (HttpConnection connection = new HttpConnection(httpUrl(url), 2_000)) {
         Response answer =
             connection.send(
                 "POST",

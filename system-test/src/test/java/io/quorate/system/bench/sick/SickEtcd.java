@@ -44,7 +44,12 @@ final class SickEtcd implements SickSide, AutoCloseable {
     network.useCubic();
     Path directory = Distribution.find().workDirectory("sick-etcd");
     Distribution.deleteTree(directory);
-    this.peer = new EtcdPeer(directory, MEMBERS.stream().map(this::host).toList(), "info");
+    this.peer =
+        new EtcdPeer(
+            directory,
+            MEMBERS.stream().map(this::host).toList(),
+            EtcdPeer.Security.PLAINTEXT,
+            List.of("--log-level=info"));
     this.healthy = peer.awaitLeader();
     this.writer = new HttpConnection(healthy, TIMEOUT_MS);
   }
