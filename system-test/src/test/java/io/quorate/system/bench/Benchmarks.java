@@ -12,6 +12,7 @@ import picocli.CommandLine;
     },
     subcommands = {
       EtcdBench.class,
+      FleetBench.class,
       ZonesBench.class,
       SickBench.class,
       LargeBench.class,

@@ -39,7 +39,8 @@ public record JvmMemory(long residentBytes, long heapBytes) {
     return new JvmMemory(ProcessUsage.residentBytes(pid), heapBytes);
   }
 
-  private static String jcmd(long pid, String command) throws IOException, InterruptedException {
+  /** Runs diagnostic commands, one on each line, and returns their output. */
+  public static String jcmd(long pid, String command) throws IOException, InterruptedException {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     return Command.run(List.of(jcmd.toString(), Long.toString(pid), command), Map.of(), COMMAND)
         .orFail()

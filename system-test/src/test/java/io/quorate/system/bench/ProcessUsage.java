@@ -51,7 +51,7 @@ public final class ProcessUsage {
     return ("- - -" + stat.substring(stat.lastIndexOf(')') + 1)).split(" ", -1);
   }
 
-  static long residentBytes(long pid) throws IOException {
+  public static long residentBytes(long pid) throws IOException {
     return field(pid, "status", "VmRSS:") * 1024;
   }
 
