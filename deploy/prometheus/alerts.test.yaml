@@ -529,3 +529,27 @@ tests:
             exp_annotations:
               summary: 'The Raft log of g1 on n1 has 3GiB'
               runbook: docs/operating/OPERATIONS.md#a-log-is-large
+  # The gateway gw1 is short of connections and gw2 of watches. The gateway gw3 was full for only three minutes.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_gateway_connections{instance="gw1"}', values: '9000x10'}
+      - {series: 'quorate_gateway_connections{instance="gw2"}', values: '8999x10'}
+      - {series: 'quorate_gateway_connections{instance="gw3"}', values: '0x4 10000x5'}
+      - {series: 'quorate_gateway_connections_limit{instance="gw1"}', values: '10000x10'}
+      - {series: 'quorate_gateway_connections_limit{instance="gw2"}', values: '10000x10'}
+      - {series: 'quorate_gateway_connections_limit{instance="gw3"}', values: '10000x10'}
+      - {series: 'quorate_gateway_watches{instance="gw2", state="live"}', values: '800x10'}
+      - {series: 'quorate_gateway_watches{instance="gw2", state="behind"}', values: '150x10'}
+      - {series: 'quorate_gateway_watches_limit{instance="gw2"}', values: '1000x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: QuorateGatewayNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: gw1, resource: connections}
+            exp_annotations:
+              summary: 'gw1 uses 90% of its limit on connections'
+              runbook: docs/operating/OPERATIONS.md#a-gateway-is-nearly-full
+          - exp_labels: {severity: warning, instance: gw2, resource: watches}
+            exp_annotations:
+              summary: 'gw2 uses 95% of its limit on watches'
+              runbook: docs/operating/OPERATIONS.md#a-gateway-is-nearly-full

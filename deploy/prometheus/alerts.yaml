@@ -142,6 +142,15 @@ groups:
         annotations:
           summary: 'Gateways reject requests: the queue {{ $labels.queue }} is full'
           runbook: docs/operating/OPERATIONS.md#requests-are-slow
+      - alert: QuorateGatewayNearlyFull
+        expr: >-
+          label_replace(quorate_gateway_connections / quorate_gateway_connections_limit, "resource", "connections", "", "") >= 0.9
+          or label_replace(sum without (state) (quorate_gateway_watches) / quorate_gateway_watches_limit, "resource", "watches", "", "") >= 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit on {{ $labels.resource }}'
+          runbook: docs/operating/OPERATIONS.md#a-gateway-is-nearly-full
       - alert: QuorateMemoryBudgetFull
         expr: 'rate(quorate_memory_rejections_total{use=~"writes|responses|watches|leases"}[5m]) > 0'
         for: 5m

@@ -14,6 +14,7 @@ import { badge, face, skeleton } from './components/parts.js';
 import { secretDialog } from './shell/secret.js';
 import { Session } from './api/session.js';
 import './cluster/groups.js';
+import './cluster/gateways.js';
 import './cluster/nodes.js';
 import './cluster/overview.js';
 import './shell/palette.js';
@@ -375,6 +376,8 @@ class App extends LitElement {
       switch (this.path) {
         case '/ui/leases':
           return this.later('q-leases', html`<q-leases .session=${session}></q-leases>`);
+        case '/ui/gateways':
+          return html`<q-gateways .overview=${overview} .session=${session}></q-gateways>`;
         case '/ui/nodes':
           return html`<q-nodes .overview=${overview} .session=${session}></q-nodes>`;
         case '/ui/groups':

@@ -20,6 +20,7 @@ const PAGES = [
   { path: '/ui/keys', name: 'Keys', icon: 'key', isFor: users },
   { path: '/ui/leases', name: 'Locks and leases', icon: 'lock', isFor: members },
   { path: '/ui/nodes', name: 'Nodes', icon: 'server', isFor: staff },
+  { path: '/ui/gateways', name: 'Gateways', icon: 'swap', isFor: staff },
   { path: '/ui/groups', name: 'Groups', icon: 'leader', isFor: staff },
   { path: '/ui/tenants', name: 'Tenants', icon: 'people', isFor: staff },
   { path: '/ui/access', name: 'Users and API keys', icon: 'people', isFor: owners },

@@ -11,8 +11,10 @@ import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.ClusterRequests.GetCluster;
 import io.quorate.client.admin.ClusterRequests.GetHealth;
 import io.quorate.client.admin.ClusterRequests.GetNode;
+import io.quorate.client.admin.ClusterRequests.ListGateways;
 import io.quorate.client.admin.ClusterRequests.ListNodes;
 import io.quorate.client.admin.Compaction;
+import io.quorate.client.admin.GatewayList;
 import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupRequests.CompactGroup;
@@ -210,6 +212,11 @@ public final class Admin {
 
   public List<NodeInfo> nodes() {
     return call(new ListNodes());
+  }
+
+  /** The gateways with their connections and limits. A gateway of 0.7.0 lacks this route. */
+  public GatewayList gateways() {
+    return call(new ListGateways());
   }
 
   public NodeInfo node(String node) {

@@ -12,6 +12,7 @@ import io.quorate.client.Admin;
 import io.quorate.client.Auth;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.ClusterInfo;
+import io.quorate.client.admin.GatewayList;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.Health;
 import io.quorate.client.admin.JobInfo;
@@ -35,9 +36,9 @@ import picocli.CommandLine.Command;
     name = "status",
     header = "Show the state of the cluster, or of your tenant, on one screen.",
     description = {
-      "Operators see health, nodes, groups, running jobs and the last backup of the cluster. The exit",
-      "code is then 0 when healthy, 8 when degraded, and 5 when there is no quorum. Other users see",
-      "their tenant's usage, and owners its last backup too."
+      "Operators see health, nodes, groups, gateways, running jobs and the last backup of the cluster.",
+      "The exit code is then 0 when healthy, 8 when degraded, and 5 when there is no quorum. Other",
+      "users see their tenant's usage, and owners its last backup too."
     },
     footer = {"  quorate status", "  quorate status --context ops --json"})
 public final class StatusCommand extends ResultCommand {
@@ -45,6 +46,7 @@ public final class StatusCommand extends ResultCommand {
 
   /**
    * @param jobs those that run; null while meta has no quorum
+   * @param gateways null from a gateway of 0.7.0 or earlier
    */
   private record ClusterStatus(
       ClusterInfo cluster,
@@ -52,7 +54,8 @@ public final class StatusCommand extends ResultCommand {
       List<NodeInfo> nodes,
       List<GroupInfo> groups,
       @Nullable List<JobInfo> jobs,
-      LastBackup lastBackup) {}
+      LastBackup lastBackup,
+      @Nullable GatewayList gateways) {}
 
   /** A member is null if the user's roles may not see it. */
   private record TenantStatus(
@@ -99,7 +102,19 @@ public final class StatusCommand extends ResultCommand {
         hasCatalog
             ? admin.call(new ListJobs()).stream().filter(job -> !job.hasEnded()).toList()
             : null,
-        hasCatalog ? LastBackup.ofCluster(admin) : new LastBackup(null, "meta has no quorum"));
+        hasCatalog ? LastBackup.ofCluster(admin) : new LastBackup(null, "meta has no quorum"),
+        gateways(admin));
+  }
+
+  private static @Nullable GatewayList gateways(Admin admin) {
+    try {
+      return admin.gateways();
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   private static boolean isServing(GroupInfo group) {
@@ -136,12 +151,22 @@ public final class StatusCommand extends ResultCommand {
                 "nodes", troubledFirst(status.nodes(), n -> n.findings().isEmpty()), this::text),
             section(
                 "groups", troubledFirst(status.groups(), g -> g.findings().isEmpty()), this::text),
+            text(status.gateways()),
             jobs == null
                 ? "jobs     unknown (meta has no quorum)"
                 : section("jobs", jobs, job -> job.jobId() + "  " + job.description()),
             "backup   " + status.lastBackup().text())
         + HealthText.findings(shell, status.health().findings())
         + HealthText.findings(shell, status.health().notices());
+  }
+
+  private static String text(@Nullable GatewayList gateways) {
+    if (gateways == null) {
+      return "gateways unknown (this gateway runs an earlier release)";
+    }
+    List<String> rows = rows(GatewayText.troubledFirst(gateways.items()), GatewayText::row);
+    rows.addAll(gateways.warnings());
+    return section("gateways", rows);
   }
 
   private String text(NodeInfo node) {
@@ -174,10 +199,18 @@ public final class StatusCommand extends ResultCommand {
   }
 
   private static <T> String section(String label, List<T> items, Function<T, String> row) {
+    return section(label, rows(items, row));
+  }
+
+  private static <T> List<String> rows(List<T> items, Function<T, String> row) {
     List<String> rows = new ArrayList<>(items.stream().limit(MAX_ROWS).map(row).toList());
     if (items.size() > MAX_ROWS) {
       rows.add("and " + (items.size() - MAX_ROWS) + " more");
     }
+    return rows;
+  }
+
+  private static String section(String label, List<String> rows) {
     return "%-9s%s"
         .formatted(label, rows.isEmpty() ? "none" : String.join("\n" + " ".repeat(9), rows));
   }

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.quorate.internal.v1.GatewayLoad;
 import io.quorate.proto.access.TokenVerifier;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.link.Relays;
@@ -126,7 +127,12 @@ public final class GatewayMetrics {
         .quantile(Metric.READ_P99_MS, 0.99, () -> durations(RouteClass.KV_READ))
         .quantile(Metric.WRITE_P50_MS, 0.5, () -> durations(RouteClass.KV_WRITE))
         .quantile(Metric.WRITE_P99_MS, 0.99, () -> durations(RouteClass.KV_WRITE))
-        .gauge(Metric.WATCHES, () -> watches.values().stream().mapToLong(LongAdder::sum).sum());
+        .gauge(Metric.WATCHES, this::openWatches);
+  }
+
+  /** The watches of all event loops, each of which counts its own once a second. */
+  public long openWatches() {
+    return watches.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
   private double answered(IntPredicate statusClass) {
@@ -280,6 +286,19 @@ public final class GatewayMetrics {
    */
   public void certificate(String use, LiveCredentials credentials) {
     ProcessMeters.bindCertificate(registry, credentials, "use", use);
+  }
+
+  /** Exports the open connections, and the limits on connections and watches. */
+  public void load(Supplier<GatewayLoad> load) {
+    Gauge.builder("quorate.gateway.connections", () -> load.get().getConnections())
+        .description("Open connections of clients")
+        .register(registry);
+    Gauge.builder("quorate.gateway.connections.limit", () -> load.get().getMaxConnections())
+        .description("The most connections that the gateway admits")
+        .register(registry);
+    Gauge.builder("quorate.gateway.watches.limit", () -> load.get().getMaxWatches())
+        .description("The most watches that the gateway admits, over all event loops")
+        .register(registry);
   }
 
   /** Exports the number of broken links. */

@@ -106,6 +106,7 @@ public final class Gateway {
             new TenantMeters(catalog, () -> live.get().limits().tenantRates()),
             new SlowLog(() -> live.get().telemetry().slowMs()),
             traces);
+    modules.metrics().load(shared.load()::read);
     this.operatorOptions = HttpOptions.listening(config.metricsListen(), config);
     if (config.tls().metrics()) {
       certificates.secure(operatorOptions);
@@ -136,6 +137,7 @@ public final class Gateway {
                 vertx.deployVerticle(
                     this::edge, new DeploymentOptions().setInstances(config.limits().eventLoops())))
         .recover(e -> PortGuard.notBound("gateway.listen", config.listen(), e))
+        .onSuccess(ignored -> shared.settings().listensOn(port()))
         .onSuccess(
             ignored ->
                 log.info(

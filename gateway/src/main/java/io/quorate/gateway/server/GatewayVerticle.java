@@ -79,6 +79,10 @@ final class GatewayVerticle extends VerticleBase {
     GatewayConfig config() {
       return live.get();
     }
+
+    LoadGauge load() {
+      return new LoadGauge(live, guard, modules.metrics(), health);
+    }
   }
 
   private final Shared shared;
@@ -162,7 +166,8 @@ final class GatewayVerticle extends VerticleBase {
     AlignedTimer.setPeriodic(vertx, CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
     RateExchange rates =
         dividesRates
-            ? new RateExchange(vertx, shared.meters(), parts.client(), shared.settings())
+            ? new RateExchange(
+                vertx, shared.meters(), parts.client(), shared.settings(), shared.load()::read)
             : null;
     RequestRouter door =
         new RequestRouter(
@@ -178,9 +183,6 @@ final class GatewayVerticle extends VerticleBase {
     server = listening;
     shutdown =
         () -> {
-          if (rates != null) {
-            rates.close();
-          }
           openEtcd = Future::succeededFuture;
           Future<?> etcdClosed = closeEtcd.get();
           // The last progress of etcd's watches needs the hub.
@@ -188,6 +190,7 @@ final class GatewayVerticle extends VerticleBase {
           return Future.join(etcdClosed, listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS))
               .eventually(
                   () -> deletions.close().timeout(AUDIT_DELETIONS_MS, TimeUnit.MILLISECONDS))
+              .eventually(() -> rates == null ? Future.<Void>succeededFuture() : rates.close())
               .eventually(streams::close)
               .eventually(client::close);
         };

@@ -44,6 +44,10 @@ final class HealthProbes {
     leaving = true;
   }
 
+  boolean isLeaving() {
+    return leaving;
+  }
+
   /** One more event loop has reached the leader of the catalog. */
   void signInWorks() {
     loopsWithoutSignIn.decrementAndGet();

@@ -22,7 +22,8 @@ public final class GatewaySettings {
   private final String gatewayId = UUID.randomUUID().toString();
   private final Vertx vertx;
   private final LiveConfig<?> config;
-  private final String name;
+  private final String host;
+  private volatile String name;
 
   /** The leader repeats a request until it has the report, and bounds their number. */
   private final Map<String, Future<SettingsReport>> reports = new HashMap<>();
@@ -31,7 +32,13 @@ public final class GatewaySettings {
     this.vertx = vertx;
     this.config = config;
     boolean isWildcard = listen.host().matches("[0.:\\[\\]]+");
-    this.name = isWildcard ? hostName(listen) + ":" + listen.port() : listen.toString();
+    this.host = isWildcard ? hostName(listen) : listen.host();
+    this.name = new HostPort(host, listen.port()).toString();
+  }
+
+  /** Puts the bound port into the gateway's name, because the configured one may be 0. */
+  public void listensOn(int port) {
+    name = new HostPort(host, port).toString();
   }
 
   /** The name of this machine, or else the host of the address. Blocks. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * only.
  */
 public final class WatchHub {
-  static final int MAX_WATCHES = 50_000;
+  public static final int MAX_WATCHES = 50_000;
   static final int MAX_TENANT_WATCHES = 20_000;
 
   private static final long MAX_HEARTBEAT_MS = 15_000;

@@ -19,6 +19,12 @@ public interface ClusterRequests {
   record ListNodes() implements AdminRequest<List<NodeInfo>> {}
 
   @AdminRoute(
+      value = "GET /admin/v1/gateways",
+      summary = "List the gateways with their connections, watches and limits",
+      description = "Each gateway reports them once a second. None of it is stored.")
+  record ListGateways() implements AdminRequest<GatewayList> {}
+
+  @AdminRoute(
       value = "GET /admin/v1/metrics",
       summary = "Show the metrics of all nodes and of this gateway over time",
       description =

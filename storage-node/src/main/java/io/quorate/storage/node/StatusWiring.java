@@ -1,5 +1,6 @@
 package io.quorate.storage.node;
 
+import io.quorate.internal.v1.ShareRequest;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.jvm.StandardStreams;
 import io.quorate.proto.metrics.MetricsSampler;
@@ -24,6 +25,7 @@ import io.quorate.storage.service.metrics.NodeSampler;
 import io.quorate.storage.service.metrics.RestorabilityMetrics;
 import io.quorate.storage.service.metrics.TenantSampler;
 import io.quorate.storage.service.metrics.WorkMetrics;
+import io.quorate.storage.service.rates.GatewayRegistry;
 import io.quorate.storage.service.status.LeaderChangeReports;
 import io.quorate.storage.service.status.NodeReadiness;
 import io.quorate.storage.service.status.PlacementText;
@@ -40,6 +42,7 @@ final class StatusWiring {
   final MetricsServer metricsServer;
   final StatusService service;
   final TenantSampler tenants = new TenantSampler();
+  final GatewayRegistry gateways = new GatewayRegistry(MonotonicClock::nowMs);
   final MetricsService history;
 
   StatusWiring(
@@ -137,10 +140,16 @@ final class StatusWiring {
             controller.moveDrivers,
             controller.jobs,
             eraser,
+            gateways,
             network.links,
             network.longPolls,
             local.raft.transport()::connectedNodes,
             local.raft.transport()::duplicates);
+  }
+
+  void gatewayReported(ShareRequest report) {
+    tenants.reported(report);
+    gateways.reported(report);
   }
 
   private static Impairments watchImpairments(ProcessWiring process, ReplicaWiring local) {

@@ -196,7 +196,7 @@ public final class StorageNode {
         new UsageService(
             feed, replicas, controller.usage, controller.states, this::refusalAsDuplicate),
         new RatesService(
-            feed, replicas, new RateShares(System::nanoTime), status.tenants::reported, gateways),
+            feed, replicas, new RateShares(System::nanoTime), status::gatewayReported, gateways),
         new SettingsService(process.live, feed, replicas, gateways),
         controller.newMachineService(),
         controller.cuts,

@@ -2,6 +2,7 @@ package io.quorate.gateway.admin.cluster;
 
 import io.quorate.client.admin.ClusterRequests.GetCluster;
 import io.quorate.client.admin.ClusterRequests.GetHealth;
+import io.quorate.client.admin.ClusterRequests.ListGateways;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.RaiseRevisions;
@@ -28,6 +29,7 @@ public record ClusterActions(
   public void mount(ActionRoutes routes) {
     routes.serve(GetCluster.class, call -> views.get().map(ClusterView::cluster));
     routes.serve(GetHealth.class, call -> views.get().map(ClusterView::health));
+    routes.serve(ListGateways.class, call -> views.get().map(ClusterView::gateways));
     routes.serve(RaiseRevisions.class, this::raiseRevisions);
   }
 

@@ -153,7 +153,8 @@ public final class ClusterProbe {
   }
 
   private Future<ClusterObservation> ask(CatalogView catalog, NodeClient nodes) {
-    StatusRequest request = StatusRequest.newBuilder().setLeaderChanges(true).build();
+    StatusRequest request =
+        StatusRequest.newBuilder().setLeaderChanges(true).setGateways(true).build();
     StatusPoll poll =
         new StatusPoll(
             clock,

@@ -3,6 +3,7 @@ package io.quorate.gateway.admin.health;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.Finding;
+import io.quorate.client.admin.GatewayList;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.Health;
 import io.quorate.client.admin.JobInfo;
@@ -33,6 +34,7 @@ public record ClusterView(
     List<NodeInfo> nodes,
     List<GroupInfo> groups,
     List<JobInfo> jobs,
+    GatewayList gateways,
     @JsonIgnore ClusterObservation observation) {
   private static final Comparator<String> OLDEST_FIRST =
       Comparator.comparing(
@@ -64,7 +66,8 @@ public record ClusterView(
         catalog.getJobsList().stream().map(job -> Job.of(job).info(observed)).toList();
     TreeSet<String> versions = new TreeSet<>(OLDEST_FIRST);
     nodes.stream().map(NodeInfo::version).filter(v -> !v.isEmpty()).forEach(versions::add);
-    List<Finding> findings = findings(observation, ofGateway, nodes, groups, versions);
+    GatewayList gateways = GatewayAssessment.list(observation, groups);
+    List<Finding> findings = findings(observation, ofGateway, nodes, groups, gateways, versions);
     String state = state(nodes, groups, findings).id();
     String checkedAt = observation.at().toString();
     ClusterInfo cluster =
@@ -92,6 +95,7 @@ public record ClusterView(
         nodes,
         groups,
         jobs,
+        gateways,
         observation);
   }
 
@@ -155,6 +159,7 @@ public record ClusterView(
       List<Finding> ofGateway,
       List<NodeInfo> nodes,
       List<GroupInfo> groups,
+      GatewayList gateways,
       TreeSet<String> versions) {
     FindingCollector findings = new FindingCollector();
     findings.addAll(
@@ -175,7 +180,7 @@ public record ClusterView(
     }
     findings.addAll(AgreementAssessment.assess(observation));
     findings.addAll(LossAssessment.assess(observation.catalog()));
-
+    findings.addAll(GatewayAssessment.findings(gateways));
     return findings.worstFirst();
   }
 

@@ -77,6 +77,11 @@ public final class PortGuard {
     bounds = other;
   }
 
+  /** The number of open connections. */
+  public int connections() {
+    return open.get();
+  }
+
   /** Sets the handlers of a server, and binds its port. */
   public Future<HttpServer> listen(
       HttpServer server, Handler<HttpConnection> connections, Handler<HttpServerRequest> requests) {

@@ -32,6 +32,7 @@ import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
 import io.quorate.storage.platform.finding.Findings;
 import io.quorate.storage.service.machine.NodeAuthority;
+import io.quorate.storage.service.rates.GatewayRegistry;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.grpc.server.GrpcServer;
 import java.lang.management.ManagementFactory;
@@ -60,6 +61,7 @@ public record StatusService(
     MoveDrivers moves,
     JobRunner jobs,
     Eraser eraser,
+    GatewayRegistry gateways,
     LinkMonitor links,
     StatusLongPolls longPolls,
     Supplier<List<String>> connectedNodes,
@@ -141,6 +143,9 @@ public record StatusService(
     }
     if (request.getConfiguration()) {
       status.putAllConfiguration(config.settings());
+    }
+    if (request.getGateways() && replicas.led(CatalogKeys.GROUP).isPresent()) {
+      status.setGateways(gateways.list());
     }
     findings.addTo(status);
     status.addAllFindings(impairments.findings());

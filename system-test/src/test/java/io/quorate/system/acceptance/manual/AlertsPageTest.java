@@ -33,6 +33,7 @@ final class AlertsPageTest {
           entry("clock_.*", RUNBOOK + "a-clock-is-wrong"),
           entry("disk_.*", RUNBOOK + "a-disk-is-full"),
           entry("frequent_elections", RUNBOOK + "elections-are-frequent"),
+          entry("gateway_nearly_full", RUNBOOK + "a-gateway-is-nearly-full"),
           entry("slow_.*|cpu_starved|packet_loss|log_blocked", RUNBOOK + "a-node-is-impaired"),
           entry("job_stalled|controller_.*", RUNBOOK + "a-job-does-not-end"),
           entry("link_broken|peer_unreachable", RUNBOOK + "a-link-is-broken"),

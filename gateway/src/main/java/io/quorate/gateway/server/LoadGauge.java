@@ -1,0 +1,25 @@
+package io.quorate.gateway.server;
+
+import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.watch.WatchHub;
+import io.quorate.internal.v1.GatewayLoad;
+import io.quorate.proto.guard.PortGuard;
+import io.quorate.proto.settings.SoftwareVersion;
+import java.util.function.Supplier;
+
+/** Reads how full this gateway is, for its metrics and its reports. Thread-safe. */
+record LoadGauge(
+    Supplier<GatewayConfig> config, PortGuard guard, GatewayMetrics metrics, HealthProbes health) {
+
+  GatewayLoad read() {
+    GatewayConfig.Limits limits = config.get().limits();
+    return GatewayLoad.newBuilder()
+        .setVersion(SoftwareVersion.current())
+        .setPhase(health.isLeaving() ? GatewayLoad.Phase.DRAINING : GatewayLoad.Phase.SERVING)
+        .setConnections(guard.connections())
+        .setMaxConnections(limits.maxConnections())
+        .setWatches(metrics.openWatches())
+        .setMaxWatches((long) WatchHub.MAX_WATCHES * limits.eventLoops())
+        .build();
+  }
+}
