@@ -390,12 +390,17 @@ final class ControllerWiring {
     moveDrivers.stop();
   }
 
-  /** See {@link NodeDemand}; 0 unless this node has a recent observation as the leader of meta. */
+  /** See {@link NodeDemand}; 0 unless this node leads meta. */
   int missingNodes() {
     return replicas
         .led(CatalogKeys.GROUP)
         .flatMap(meta -> process.feed.current())
-        .flatMap(view -> observer.current().map(seen -> NodeDemand.missing(view, seen)))
+        .map(
+            view ->
+                observer
+                    .current()
+                    .map(seen -> NodeDemand.missing(view, seen))
+                    .orElseGet(() -> NodeDemand.missing(view)))
         .orElse(0);
   }
 }

@@ -46,7 +46,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   static final String RESTARTING = "keeps restarting or disconnecting";
 
   /** How many nodes and groups a reason names. */
-  private static final int MAX_NAMED = 5;
+  static final int MAX_NAMED = 5;
 
   /** What to do, if anything, and why. */
   public record Verdict(Optional<CatalogChange> change, String reason) {
@@ -186,9 +186,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   }
 
   private Verdict balanceShards(CatalogView view, ObservedCluster observed, ReplicaLayout layout) {
-    Verdict verdict =
-        ShardBalance.next(view, observed, layout, capacity, HOLD_WAITS * balanceAfterMs)
-            .orElse(null);
+    Verdict verdict = ShardBalance.next(view, observed, layout, capacity, holdMs()).orElse(null);
     if (verdict == null) {
       return Claims.of(view).holders(Use.MOVE, Use.GROUP_REMOVAL).stream()
           .findFirst()
@@ -209,20 +207,9 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
             verdict.reason(), rounded(balanceAfterMs - observed.getShardsStableMs()));
   }
 
-  /**
-   * Whether a group has been overloaded for the waiting time of a move, while the cluster was
-   * stable, and no move of a replica or of shards would help.
-   */
-  boolean isOutOfMoves(CatalogView view, ObservedCluster observed, ReplicaLayout layout) {
-    return layout.groups.stream()
-            .anyMatch(
-                group -> group.isHealthy() && group.observed().getOverloadedMs() > balanceAfterMs)
-        && observed.getShardsStableMs() >= balanceAfterMs
-        && Claims.of(view).holders(Use.MOVE, Use.GROUP_REMOVAL).isEmpty()
-        && view.getJobsList().stream().noneMatch(job -> isChangingMembers(job, observed))
-        && new ReplicaBalance(layout).next().isEmpty()
-        && ShardBalance.next(view, observed, layout, capacity, HOLD_WAITS * balanceAfterMs)
-            .isEmpty();
+  /** See {@link ShardBalance#next}. */
+  long holdMs() {
+    return HOLD_WAITS * balanceAfterMs;
   }
 
   /** Says which nodes and groups were left out, so that an empty node is no riddle. */

@@ -5,6 +5,13 @@ import io.quorate.internal.v1.ObservedTenant;
 
 /** The data and the load above which the autopilot relieves a group. */
 public record GroupCapacity(long bytes, long operationsPerSecond) {
+  /** An overload ends only below this part of the capacity, so that it does not come and go. */
+  private static final double RELIEVED = 0.8;
+
+  boolean isRelieved(ObservedGroup group) {
+    return load(group) < RELIEVED * operationsPerSecond;
+  }
+
   boolean isExceededBy(ObservedGroup group) {
     return group.getDataBytes() > bytes || isOverloaded(group);
   }

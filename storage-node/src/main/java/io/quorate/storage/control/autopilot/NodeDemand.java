@@ -16,17 +16,11 @@ public final class NodeDemand {
    * balancing. A node that is down counts until the autopilot would replace it. Only the replicas'
    * own sizes count, because further nodes don't help against other files on a disk.
    *
-   * <p>An overload that no move relieves needs one node at a time, because its effect is not known
-   * in advance. That ends when each replica can have a node to itself.
+   * <p>It is at least 1 during a {@link LoadDemand}.
    */
   public static int missing(CatalogView view, ObservedCluster observed) {
     ReplicaLayout layout = new ReplicaLayout(view, observed);
-    Autopilot autopilot = Autopilot.of(observed);
-    long replaceAfterMs = autopilot.replaceAfterMs();
-    List<Host> usable =
-        layout.hosts.values().stream()
-            .filter(host -> !host.isDrained() && !isLost(host, replaceAfterMs))
-            .toList();
+    List<Host> usable = usable(layout, Autopilot.of(observed));
     double nodeBytes =
         (1 - ReplicaBalance.ROOMY_DISK)
             * usable.stream()
@@ -35,7 +29,6 @@ public final class NodeDemand {
                 .average()
                 .orElse(Double.POSITIVE_INFINITY);
     int largestGroup = 0;
-    int allReplicas = 0;
     double nodesForData = 0;
     for (PlacedGroup group : layout.groups) {
       // During a change, a group has both its old and its new members.
@@ -44,13 +37,22 @@ public final class NodeDemand {
               ? Memberships.all(group.record().getChange().getWanted()).size()
               : group.record().getReplicasCount();
       largestGroup = Math.max(largestGroup, replicas);
-      allReplicas += replicas;
       // A replica can't be spread over several nodes.
       nodesForData += replicas * Math.min(1, group.diskBytes() / nodeBytes);
     }
-    int forLoad =
-        allReplicas > usable.size() && autopilot.isOutOfMoves(view, observed, layout) ? 1 : 0;
+    int forLoad = observed.getOverloadedNodes() > 0 ? 1 : 0;
     return Math.max(forLoad, Math.max(largestGroup, (int) Math.ceil(nodesForData)) - usable.size());
+  }
+
+  /** What a new leader of {@code meta} knows before it has observed the nodes. */
+  public static int missing(CatalogView view) {
+    return view.getCluster().getOverloadedNodes() > 0 ? 1 : 0;
+  }
+
+  static List<Host> usable(ReplicaLayout layout, Autopilot autopilot) {
+    return layout.hosts.values().stream()
+        .filter(host -> !host.isDrained() && !isLost(host, autopilot.replaceAfterMs()))
+        .toList();
   }
 
   private static boolean isLost(Host host, long replaceAfterMs) {

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * Adds to an observation what only a series of them shows: outages, stability and load. A new
- * leader continues with the outages that the catalog has, and measures stability and load again. A
- * pause of this process counts as no time. Not thread-safe.
+ * leader continues with the outages and the {@link LoadDemand} that the catalog has, and measures
+ * stability and load again. A pause of this process counts as no time. Not thread-safe.
  */
 public final class ObservationHistory {
   private static final long MAX_GAP_MS = 30_000;
@@ -43,6 +43,7 @@ public final class ObservationHistory {
 
   private List<Long> moveJobs = List.of();
   private ObservedCluster last = ObservedCluster.getDefaultInstance();
+  private LoadDemand demand = LoadDemand.NONE;
   private long lastAtMs;
   private long stableSinceMs;
   private long shardsStableSinceMs;
@@ -69,6 +70,9 @@ public final class ObservationHistory {
 
   /** Completes the next observation. The time is monotonic. */
   public ObservedCluster add(CatalogView view, ObservedCluster seen, long nowMs) {
+    if (outages.isEmpty()) {
+      demand = new LoadDemand(view.getCluster().getOverloadedNodes(), 0);
+    }
     boolean continues = !outages.isEmpty() && nowMs - lastAtMs <= MAX_GAP_MS;
     long elapsedMs = continues ? nowMs - lastAtMs : 0;
     ObservedCluster.Builder next = seen.toBuilder();
@@ -78,10 +82,10 @@ public final class ObservationHistory {
     }
     addGroups(view, seen, elapsedMs, next);
     lastAtMs = nowMs;
-    last =
-        next.setStableMs(nowMs - stableSinceMs)
-            .setShardsStableMs(nowMs - Math.max(stableSinceMs, shardsStableSinceMs))
-            .build();
+    next.setStableMs(nowMs - stableSinceMs)
+        .setShardsStableMs(nowMs - Math.max(stableSinceMs, shardsStableSinceMs));
+    demand = demand.next(view, next.build(), elapsedMs);
+    last = next.setOverloadedNodes(demand.overloadedNodes()).build();
     return last;
   }
 
@@ -94,6 +98,9 @@ public final class ObservationHistory {
     OutageRules rules = new OutageRules(Autopilot.of(last).replaceAfterMs());
     SaveAutopilotRequest.Builder save =
         SaveAutopilotRequest.newBuilder().putAllSettings(last.getAutopilotSettingsMap());
+    if (FormatLevel.FLEET.isActiveIn(view)) {
+      save.setOverloadedNodes(demand.overloadedNodes());
+    }
     for (NodeRecord node : view.getNodesList()) {
       NodeOutages current = outages.getOrDefault(node.getNodeId(), node.getOutages());
       if (save.getOutagesCount() < NODES_PER_SAVE
@@ -102,6 +109,7 @@ public final class ObservationHistory {
       }
     }
     return save.getOutagesCount() == 0
+            && save.getOverloadedNodes() == view.getCluster().getOverloadedNodes()
             && save.getSettingsMap().equals(view.getCluster().getAutopilotSettingsMap())
         ? Optional.empty()
         : Optional.of(save.build());
@@ -221,7 +229,9 @@ public final class ObservationHistory {
               .setEntriesPerSecond(Math.round(average))
               .setStalledMs(isStalled ? before.getStalledMs() + elapsedMs : 0)
               .setOverloadedMs(
-                  capacity.isOverloaded(group) ? before.getOverloadedMs() + elapsedMs : 0)
+                  capacity.isRelieved(group)
+                      ? 0
+                      : before.getOverloadedMs() + (capacity.isOverloaded(group) ? elapsedMs : 0))
               .build());
     }
     entriesPerSecond = averages;

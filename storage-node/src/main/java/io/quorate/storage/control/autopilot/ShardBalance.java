@@ -124,8 +124,26 @@ final class ShardBalance {
     ShardBalance balance = new ShardBalance(view, observed, layout, capacity, holdMs);
     return full.stream()
         .sorted(Comparator.<PlacedGroup>comparingDouble(balance::weight).reversed())
-        .flatMap(group -> balance.isolate(group).or(() -> balance.spread(group)).stream())
+        .flatMap(group -> balance.relieve(group).stream())
         .findFirst();
+  }
+
+  /** Whether {@link #next} has an action for a group, once it is that group's turn. */
+  static boolean canRelieve(
+      String groupId,
+      CatalogView view,
+      ObservedCluster observed,
+      GroupCapacity capacity,
+      long holdMs) {
+    ReplicaLayout layout = new ReplicaLayout(view, observed);
+    ShardBalance balance = new ShardBalance(view, observed, layout, capacity, holdMs);
+    return FormatLevel.MOVES.isActiveIn(view)
+        && layout.groups.stream()
+            .anyMatch(group -> group.id().equals(groupId) && balance.relieve(group).isPresent());
+  }
+
+  private Optional<Autopilot.Verdict> relieve(PlacedGroup group) {
+    return isolate(group).or(() -> spread(group));
   }
 
   private static boolean isSettled(PlacedGroup group) {

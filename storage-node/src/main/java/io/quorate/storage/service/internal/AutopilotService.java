@@ -14,6 +14,7 @@ import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.control.autopilot.Autopilot;
 import io.quorate.storage.control.autopilot.Forecast;
+import io.quorate.storage.control.autopilot.LoadDemand;
 import io.quorate.storage.data.group.Groups;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.Optional;
@@ -39,7 +40,9 @@ public record AutopilotService(
                     ErrorCode.UNAVAILABLE.error(
                         "the controller has not observed the nodes yet; retry in a few seconds"));
     return AutopilotReply.newBuilder()
-        .setState(Autopilot.of(observed).next(view, observed).reason())
+        .setState(
+            Autopilot.of(observed).next(view, observed).reason()
+                + LoadDemand.advice(view, observed))
         .setPlan(ApiJson.encode(Forecast.of(view, observed, request.getMaxSteps())))
         .build();
   }

@@ -50,6 +50,10 @@ final class ModelCluster {
   final Map<String, Long> sizes = new HashMap<>();
   final Map<String, Long> loads = new HashMap<>();
   final Map<String, Long> disks = new HashMap<>();
+
+  /** By group, the loads of tenants with one shard each. They add to the group's load. */
+  final Map<String, List<Long>> tenantLoads = new LinkedHashMap<>();
+
   final List<JobRecord> jobs = new ArrayList<>();
   final Set<String> down = new HashSet<>();
 
@@ -108,7 +112,19 @@ final class ModelCluster {
     CatalogView.Builder view = CatalogView.newBuilder().setCluster(record).addAllJobs(jobs);
     nodes.values().forEach(view::addNodes);
     groups.values().forEach(view::addGroups);
+    tenantLoads.forEach(
+        (groupId, shares) -> {
+          for (int i = 0; i < shares.size(); i++) {
+            int id = tenantId(groupId, i);
+            view.addTenantsBuilder().setTenantId(id).setName("t" + id).setShards(1);
+            view.addRoutesBuilder().setTenantId(id).setGroupId(groupId);
+          }
+        });
     return view.build();
+  }
+
+  private static int tenantId(String groupId, int index) {
+    return 100 * Integer.parseInt(groupId.substring(1)) + index;
   }
 
   ObservedCluster observe() {
@@ -139,6 +155,13 @@ final class ModelCluster {
                   .setSizeBytes(sizes.get(id))
                   .setLoad(loads.getOrDefault(id, 0L))
                   .setLogLastIndex(nowMs * (id.hashCode() % 5));
+          for (long load : tenantLoads.getOrDefault(id, List.of())) {
+            int tenantId = tenantId(id, one.getTenantsCount());
+            one.setLoad(one.getLoad() + load)
+                .addTenantsBuilder()
+                .setTenantId(tenantId)
+                .setLoad(load);
+          }
           for (String node : group.getReplicasList()) {
             boolean isHeard = hasQuorum && runs(id, node);
             if (replies.containsKey(node) && runs(id, node)) {
@@ -178,7 +201,9 @@ final class ModelCluster {
 
   private void save(SaveAutopilotRequest request) {
     saves++;
-    record.putAllAutopilotSettings(request.getSettingsMap());
+    record
+        .putAllAutopilotSettings(request.getSettingsMap())
+        .setOverloadedNodes(request.getOverloadedNodes());
     request.getOutagesMap().forEach((id, outages) -> nodes.get(id).setOutages(outages));
   }
 

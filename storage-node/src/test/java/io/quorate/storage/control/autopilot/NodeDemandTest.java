@@ -48,43 +48,6 @@ final class NodeDemandTest {
   }
 
   @Test
-  void aGroupThatStaysOverloadedNeedsANode() {
-    assertThat(cluster.settle(15)).isZero();
-    cluster.loads.put("g1", 2 * ModelCluster.CAPACITY.operationsPerSecond());
-    assertThat(cluster.settle(1)).isZero();
-    assertThat(missing()).isZero();
-
-    assertThat(cluster.settle(15)).isZero();
-    assertThat(missing()).isOne();
-
-    cluster.loads.clear();
-    assertThat(missing()).isZero();
-  }
-
-  @Test
-  void overloadNeedsNoFurtherNodeUntilTheLastOneIsUsed() {
-    cluster.loads.put("g1", 2 * ModelCluster.CAPACITY.operationsPerSecond());
-    assertThat(cluster.settle(15)).isZero();
-
-    cluster.addNode("");
-    assertThat(missing()).isZero();
-
-    assertThat(cluster.settle(15)).isPositive();
-    assertThat(missing()).isOne();
-  }
-
-  @Test
-  void overloadNeedsNoMoreNodesThanThereAreReplicas() {
-    cluster.loads.put("g1", 2 * ModelCluster.CAPACITY.operationsPerSecond());
-    while (cluster.nodes.size() < 12) {
-      cluster.addNode("");
-    }
-    assertThat(cluster.settle(15)).isPositive();
-
-    assertThat(missing()).isZero();
-  }
-
-  @Test
   void noMoreNodesAreNeededThanThereAreReplicas() {
     THREE.forEach(node -> cluster.disks.put(node, GIB));
 

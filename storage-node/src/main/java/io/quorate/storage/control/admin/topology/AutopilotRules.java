@@ -39,12 +39,14 @@ public final class AutopilotRules {
   public static void save(SaveAutopilotRequest request, CatalogTransaction catalog) {
     catalog.audit().setAction(AuditLog.NO_LINE);
     ClusterRecord cluster = catalog.cluster();
-    if (!cluster.getAutopilotSettingsMap().equals(request.getSettingsMap())) {
+    if (!cluster.getAutopilotSettingsMap().equals(request.getSettingsMap())
+        || cluster.getOverloadedNodes() != request.getOverloadedNodes()) {
       catalog.put(
           CatalogKeys.CLUSTER,
           cluster.toBuilder()
               .clearAutopilotSettings()
               .putAllAutopilotSettings(request.getSettingsMap())
+              .setOverloadedNodes(request.getOverloadedNodes())
               .build());
     }
     request
