@@ -26,12 +26,13 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
   String summary() {
     return String.format(
         Locale.ROOT,
-        "%,.0f/s; p50 %.2f ms, p99 %.2f ms; %.1f µs CPU each (%s); %d failed%s%s",
+        "%,.0f/s; p50 %.2f ms, p99 %.2f ms; %.1f µs CPU each (%s), and %.1f in the generator; %d failed%s%s",
         load.perSecond(),
         load.percentileMs(50),
         load.percentileMs(99),
         microsPerOperation(),
         perProcess(),
+        load.generatorMicros(),
         load.failed(),
         load.failed() == 0 ? "" : " " + load.errors(),
         load.notStarted() == 0

@@ -82,7 +82,7 @@ public final class FleetOptions {
       names = "--patience",
       paramLabel = "SECONDS",
       description =
-          "The longest wait for the watches after a fault, or for progress of a start (${DEFAULT-VALUE}).")
+          "The longest wait for the watches after a fault, and for a planned stop (${DEFAULT-VALUE}).")
   int patienceSeconds = 120;
 
   @Option(

@@ -93,7 +93,7 @@ record FleetParts(
 
   private void besideLists(Case measured) throws IOException, InterruptedException {
     try (Planes lister = new Planes(program, store, store.backends())) {
-      lister.startLister(size + 1, options.listMegabytes, options.patience());
+      lister.startLister(size + 1, options.listMegabytes);
       steady(
           measured,
           () -> {

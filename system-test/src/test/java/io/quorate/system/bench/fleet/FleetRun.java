@@ -119,9 +119,9 @@ public final class FleetRun {
     System.out.println("opening " + more * Planes.WATCHES + " connections");
     ServerProcess gateway = quorate.startSecondGateway();
     try (Planes watchers = new Planes(program, quorate, quorate.backends().subList(1, 2))) {
-      watchers.startWatchers(1, fewer, options.patience());
+      watchers.startWatchers(1, fewer);
       GatewayMemory before = GatewayMemory.of(gateway.pid());
-      watchers.startWatchers(1 + fewer, more - fewer, options.patience());
+      watchers.startWatchers(1 + fewer, more - fewer);
       GatewayMemory after = GatewayMemory.of(gateway.pid());
       watchers.awaitWatches(options.patience());
       results.check("memory", watchers.takeTally());
@@ -137,7 +137,7 @@ public final class FleetRun {
     try (Planes planes = new Planes(program, store, store.backends())) {
       System.out.println("starting " + size + " planes on " + system.title);
       try {
-        planes.startPlanes(1, size, options.patience());
+        planes.startPlanes(1, size);
       } finally {
         results.check("the start", planes.takeTally());
       }

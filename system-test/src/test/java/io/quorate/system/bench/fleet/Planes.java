@@ -28,6 +28,9 @@ final class Planes implements AutoCloseable {
 
   private static final long POLL_MS = 100;
 
+  /** How long a start may make no progress. */
+  private static final Duration STALL = Duration.ofMinutes(1);
+
   /** No probe repeats the value that an earlier one has left in a store. */
   private static final AtomicLong PROBES = new AtomicLong();
 
@@ -71,33 +74,30 @@ final class Planes implements AutoCloseable {
   }
 
   /** Starts whole planes, and returns when all their watches deliver. */
-  void startPlanes(int first, int count, Duration patience)
-      throws IOException, InterruptedException {
-    startWatching("plane", first, count, patience);
+  void startPlanes(int first, int count) throws IOException, InterruptedException {
+    startWatching("plane", first, count);
   }
 
   /** The same for planes that only have their connections and watches. */
-  void startWatchers(int first, int count, Duration patience)
-      throws IOException, InterruptedException {
-    startWatching("watcher", first, count, patience);
+  void startWatchers(int first, int count) throws IOException, InterruptedException {
+    startWatching("watcher", first, count);
   }
 
-  private void startWatching(String role, int first, int count, Duration patience)
+  private void startWatching(String role, int first, int count)
       throws IOException, InterruptedException {
     for (int started = 0; started < count; started += PER_PROCESS) {
       int more = Math.min(PER_PROCESS, count - started);
       launch("-role=" + role, "-first=" + (first + started), "-count=" + more);
       watches += more * WATCHES;
       probe();
-      awaitProgress("caught_up", watches, "watches had started", patience);
+      awaitProgress("caught_up", watches, "watches had started");
     }
   }
 
   /** Starts a client that stores a list, and returns when it begins to read it in a loop. */
-  void startLister(int plane, int megabytes, Duration patience)
-      throws IOException, InterruptedException {
+  void startLister(int plane, int megabytes) throws IOException, InterruptedException {
     launch("-role=lister", "-first=" + plane, "-megabytes=" + megabytes);
-    awaitProgress("stored_bytes", megabytes * 1_000_000L, "bytes were stored", patience);
+    awaitProgress("stored_bytes", megabytes * 1_000_000L, "bytes were stored");
   }
 
   private void launch(String... flags) throws IOException {
@@ -116,8 +116,8 @@ final class Planes implements AutoCloseable {
     loads.add(new Load(process, process.outputWriter(UTF_8), process.inputReader(UTF_8)));
   }
 
-  /** The wait ends, because the count has a bound, and must rise within each period of patience. */
-  private void awaitProgress(String count, long wanted, String what, Duration patience)
+  /** The wait ends, because the count has a bound, and must keep rising. */
+  private void awaitProgress(String count, long wanted, String what)
       throws IOException, InterruptedException {
     long most = 0;
     long riseNanos = System.nanoTime();
@@ -125,9 +125,9 @@ final class Planes implements AutoCloseable {
       if (now > most) {
         most = now;
         riseNanos = System.nanoTime();
-      } else if (System.nanoTime() - riseNanos > patience.toNanos()) {
+      } else if (System.nanoTime() - riseNanos > STALL.toNanos()) {
         throw new IOException(
-            cell("%,d of %,d %s, and no more in %d s", now, wanted, what, patience.toSeconds()));
+            cell("%,d of %,d %s, and no more in %d s", now, wanted, what, STALL.toSeconds()));
       }
       Thread.sleep(POLL_MS);
     }
