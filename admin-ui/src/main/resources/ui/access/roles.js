@@ -16,11 +16,17 @@ const STAFF_ROLES = [
   ['backup', 'create and test backups'],
 ];
 
+const MAX_CHECKBOXES = 50;
+
 /**
  * @param {string} tenant @param {Api['RoleDefinition'][]} custom the tenant's own roles @param {string[]} [chosen]
  * @returns {import('../components/change.js').Field}
  */
 export function rolesField(tenant, custom, chosen = []) {
+  if (custom.length > MAX_CHECKBOXES) {
+    const hint = `Names, separated by commas: ${TENANT_ROLES.map(([name]) => name).join(', ')}, or the tenant's own roles.`;
+    return { label: 'Roles', member: 'roles', kind: 'list', value: chosen.join(), hint };
+  }
   const choices = custom.map((role) => [role.name, role.grants.map((grant) => grantText(grant)).join('; ')]);
   return {
     label: 'Roles',

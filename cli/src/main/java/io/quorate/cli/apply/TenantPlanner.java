@@ -57,6 +57,8 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
     boolean deletes = current != null && lacksParts(declared, current) && prunes;
     if (!deletes && (users.size() > MAX_USERS || ApiJson.encode(declared).size() > MAX_BYTES)) {
       users.values().removeIf(user -> isUnchanged(user, currentUsers.get(user.name())));
+      Map<String, CustomRole> currentRoles = Definitions.roles(current);
+      roles.values().removeIf(role -> isUnchanged(role, currentRoles.get(role.name())));
     }
     TenantDefinition wanted = Definitions.with(declared, roles.values(), users.values());
 
@@ -108,6 +110,11 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
         && Set.copyOf(user.roles()).equals(Set.copyOf(current.roles()))
         && user.serviceAccount() == current.serviceAccount()
         && user.disabled() == current.disabled();
+  }
+
+  /** Compares the encoded forms, because grants have arrays. */
+  private static boolean isUnchanged(CustomRole role, @Nullable CustomRole current) {
+    return current != null && ApiJson.encode(role).equals(ApiJson.encode(current));
   }
 
   /** Whether pruning would delete anything. Without pruning, it notes what is kept. */

@@ -48,6 +48,7 @@ import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -148,6 +149,24 @@ public final class CatalogClient {
   /** The records whose names have this prefix, 1,000 at most. */
   public <T> Future<List<T>> all(String prefix, Parser<T> parser) {
     return list(prefix, "", MAX_LISTED).map(page -> parse(page, parser));
+  }
+
+  /** All records whose names have this prefix, for kinds whose number the catalog limits. */
+  public <T> Future<List<T>> allPages(String prefix, Parser<T> parser) {
+    return pagesAfter(prefix, "", parser, new ArrayList<>());
+  }
+
+  private <T> Future<List<T>> pagesAfter(
+      String prefix, String after, Parser<T> parser, List<T> found) {
+    return list(prefix, after, MAX_LISTED)
+        .compose(
+            page -> {
+              found.addAll(parse(page, parser));
+              return page.getMore()
+                  ? pagesAfter(
+                      prefix, page.getRows(page.getRowsCount() - 1).getName(), parser, found)
+                  : Future.succeededFuture(found);
+            });
   }
 
   /** One record by its whole name. */

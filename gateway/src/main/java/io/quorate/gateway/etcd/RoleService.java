@@ -143,7 +143,7 @@ record RoleService(CatalogClient catalog, UserService users) {
     int tenantId = call.require(Permission.USERS_MANAGE).tenantId();
     Stream<String> builtIn = Stream.of(UserService.ROOT, Role.WRITER.id(), Role.READER.id());
     return catalog
-        .all(CatalogKeys.roles(tenantId), RoleRecord.parser())
+        .allPages(CatalogKeys.roles(tenantId), RoleRecord.parser())
         .map(custom -> Stream.concat(builtIn, custom.stream().map(RoleRecord::getName)))
         .map(names -> listing(call, names));
   }

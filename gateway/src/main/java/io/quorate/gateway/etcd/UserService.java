@@ -25,7 +25,6 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteUserRequest;
 import io.quorate.internal.v1.IdentityChange;
-import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.SetPasswordRequest;
 import io.quorate.internal.v1.UpdateUserRequest;
@@ -37,7 +36,6 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -49,7 +47,6 @@ import java.util.stream.Stream;
  */
 record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) {
   static final String ROOT = "root";
-  private static final int PAGE = 1_000;
 
   /** Longer than any tenant and user together. Failed sign-ins are remembered by name. */
   private static final int MAX_NAME_CHARS = 512;
@@ -214,19 +211,7 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
   /** All users of the tenant, of which the catalog allows a limited number. */
   Future<List<UserRecord>> all(EtcdCall call) {
     int tenantId = call.require(Permission.USERS_MANAGE).tenantId();
-    List<UserRecord> users = new ArrayList<>();
-    return Loops.whileTrue(
-            () -> {
-              String after =
-                  users.isEmpty()
-                      ? ""
-                      : CatalogKeys.user(tenantId, users.get(users.size() - 1).getUsername());
-              return catalog
-                  .list(CatalogKeys.users(tenantId), after, PAGE)
-                  .onSuccess(page -> users.addAll(CatalogClient.parse(page, UserRecord.parser())))
-                  .map(ListCatalogResponse::getMore);
-            })
-        .map(users);
+    return catalog.allPages(CatalogKeys.users(tenantId), UserRecord.parser());
   }
 
   /** The name of a role in the catalog. */

@@ -50,20 +50,17 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
 
   private Future<List<RoleDefinition>> list(Call<?> call, @Nullable String tenant) {
     String prefix = CatalogKeys.roles(catalogs.tenantOf(call.caller(), tenant).getTenantId());
-    // The catalog's limit on a tenant's roles keeps them within one listing.
     return client
-        .all(prefix, RoleRecord.parser())
+        .allPages(prefix, RoleRecord.parser())
         .map(roles -> roles.stream().map(this::definition).toList());
   }
 
   private Future<RoleDefinition> get(Call<GetRole> call) {
-    return list(call, call.request().tenant())
-        .map(
-            roles ->
-                roles.stream()
-                    .filter(role -> role.name().equals(call.request().role()))
-                    .findFirst()
-                    .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such role")));
+    int tenantId = catalogs.tenantOf(call.caller(), call.request().tenant()).getTenantId();
+    return client
+        .get(CatalogKeys.role(tenantId, call.request().role()), RoleRecord.parser())
+        .map(role -> role.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such role")))
+        .map(this::definition);
   }
 
   private Future<RoleDefinition> put(

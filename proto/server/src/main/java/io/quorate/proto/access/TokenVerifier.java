@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A hit is trusted only for the signature, which can't change; expiry is checked each time. A
  * change of the signing keys clears the cache, so a retired key invalidates its tokens at once. A
- * revocation evicts the revoked tokens, and a change of custom roles evicts all tokens with custom
- * roles. Not thread-safe: one per event loop.
+ * revocation evicts the revoked tokens, and a change of a custom role evicts the tokens that have
+ * it. Not thread-safe: one per event loop.
  */
 public final class TokenVerifier {
   /** Longer than any token that a cluster signs, short enough to reject floods cheaply. */
@@ -233,8 +233,9 @@ public final class TokenVerifier {
         verified.invalidateAll();
       }
       if (!newest.getRolesList().equals(catalog.getRolesList())) {
-        customRoles = new CustomRoles(newest.getRolesList());
-        verified.asMap().values().removeIf(caller -> !caller.customRoles().isEmpty());
+        CustomRoles previous = customRoles;
+        customRoles = previous.next(newest.getRolesList());
+        verified.asMap().values().removeIf(caller -> !customRoles.areSameFor(caller, previous));
       }
       if (!newest.getRevocationsList().equals(catalog.getRevocationsList())) {
         revocations = new Revocations(newest.getRevocationsList());

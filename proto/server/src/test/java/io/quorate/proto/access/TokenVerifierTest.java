@@ -172,6 +172,10 @@ class TokenVerifierTest {
     assertThat(verify(token).data().read().isAll()).isTrue();
     assertThat(verifier.verify(token).data().write().isEmpty()).isTrue();
 
+    Principal cached = verifier.verify(token);
+    catalog.set(catalog.get().toBuilder().addRoles(role.toBuilder().setName("other")).build());
+    assertThat(verifier.verify(token)).as("after a change of another role").isSameAs(cached);
+
     catalog.set(catalog.get().toBuilder().setRevision(3).clearRoles().build());
     assertThat(verify(token).data().read().isEmpty()).isTrue();
   }

@@ -23,9 +23,6 @@ import java.util.Locale;
 
 /** Custom roles of tenants: each is a list of grants on key ranges. Pure. */
 public final class RoleChanges {
-  /** Limit on a tenant's roles in total, since every gateway and node holds all tenants' roles. */
-  static final int MAX_BYTES = 8 << 10;
-
   private RoleChanges() {}
 
   /** Creates a role, or replaces the grants of an existing one. */
@@ -59,7 +56,9 @@ public final class RoleChanges {
             .addAllGrants(request.getGrantsList())
             .setCreatedAtMs(present == null ? catalog.nowMs() : present.getCreatedAtMs())
             .build();
-    requireRoom(catalog, next);
+    if (present == null || next.getSerializedSize() > present.getSerializedSize()) {
+      RoleBudget.requireRoom(next, catalog);
+    }
     if (present != null) {
       auditOld(present, catalog);
     }
@@ -112,20 +111,6 @@ public final class RoleChanges {
     checkArgument(grant.getRead() || grant.getWrite(), "a grant must allow read, write or both");
     if (end.length > 0 && Arrays.compareUnsigned(start, end) >= 0) {
       throw invalid("a grant's end must come after its start");
-    }
-  }
-
-  private static void requireRoom(CatalogTransaction catalog, RoleRecord role) {
-    // Each role takes at least a byte, so MAX_BYTES also bounds their number.
-    long bytes =
-        catalog.list(CatalogKeys.roles(role.getTenantId()), MAX_BYTES, RoleRecord.parser()).stream()
-                .filter(other -> !other.getName().equals(role.getName()))
-                .mapToLong(RoleRecord::getSerializedSize)
-                .sum()
-            + role.getSerializedSize();
-    if (bytes > MAX_BYTES) {
-      throw ErrorCode.TOO_MANY_ROLES.error(
-          "the tenant's roles would exceed their total size limit of " + MAX_BYTES + " bytes");
     }
   }
 

@@ -11,6 +11,7 @@ import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -162,6 +163,14 @@ public final class CatalogTransaction {
 
   public List<TenantRecord> tenants() {
     return list(CatalogKeys.TENANTS, MAX_TENANTS, TenantRecord.parser());
+  }
+
+  /** The custom roles of all tenants, without this transaction's writes. */
+  public List<RoleRecord> roles() {
+    return reader
+        .directory()
+        .map(directory -> directory.view().getRolesList())
+        .orElseGet(() -> list(CatalogKeys.ROLES, Integer.MAX_VALUE, RoleRecord.parser()));
   }
 
   /**

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteRoleRequest;
 import io.quorate.internal.v1.GrantRecord;
@@ -16,12 +17,14 @@ import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +101,91 @@ class RoleChangesTest {
 
     refused(ErrorCode.TOO_MANY_ROLES, role("r4").setIsNew(true).clearGrants().addGrants(large));
     put(role("r3").clearGrants().addGrants(large)); // its own bytes don't count twice
+  }
+
+  @Test
+  void aTenantHoldsAThousandRolesWithTheLongestNames() {
+    upgrade();
+    fill(2, 999, 63);
+
+    assertThat(put(plane(999, 63)).getRole().getName()).hasSize(63);
+  }
+
+  @Test
+  void manyRolesWaitForTheUpgrade() {
+    fill(2, 100, 36);
+
+    assertThatThrownBy(() -> put(plane(100, 36))).hasMessageContaining("are upgraded");
+  }
+
+  @Test
+  void largeRolesStayWithinTheAllowance() {
+    upgrade();
+
+    theRolesOfATenantHaveABound();
+    put(plane(0, 36));
+  }
+
+  @Test
+  void tinyRolesAreLimitedInNumber() {
+    upgrade();
+    fill(2, 2_047, 4);
+    put(plane(2_047, 4));
+
+    assertThatThrownBy(() -> put(plane(2_048, 4))).hasMessageContaining("256 KiB");
+  }
+
+  @Test
+  void otherTenantsCanUseUpTheSharedBudgetButNotTheAllowance() {
+    upgrade();
+    for (int other = 10; other < 26; other++) {
+      fill(other, 2_048, 4);
+    }
+    fill(2, 60, 36);
+    put(plane(60, 36));
+
+    assertThatThrownBy(() -> put(plane(61, 63))).hasMessageContaining("4 MiB");
+  }
+
+  @Test
+  void aRoleCanShrinkInATenantThatIsOverItsLimit() {
+    fill(2, 100, 36);
+
+    assertThat(put(plane(0, 36).setIsNew(false).clearGrants().addGrants(GRANT)).getRole())
+        .returns(List.of(GRANT), RoleRecord::getGrantsList);
+  }
+
+  private void upgrade() {
+    catalog.put(
+        CatalogKeys.CLUSTER,
+        ClusterRecord.newBuilder().setFormatLevel(FormatLevel.FLEET.number()).build());
+  }
+
+  /** A new role with a prefix of its own name. */
+  private static PutRoleRequest.Builder plane(int number, int nameLength) {
+    String name = ("%0" + nameLength + "d").formatted(number);
+    return role(name)
+        .setIsNew(true)
+        .setGrants(
+            0,
+            GRANT.toBuilder()
+                .setStart(ByteString.copyFromUtf8("/" + name + "/"))
+                .setEnd(ByteString.copyFromUtf8("/" + name + "0"))
+                .setWrite(true));
+  }
+
+  private void fill(int tenantId, int count, int nameLength) {
+    for (int i = 0; i < count; i++) {
+      PutRoleRequest.Builder role = plane(i, nameLength);
+      catalog.put(
+          CatalogKeys.role(tenantId, role.getName()),
+          RoleRecord.newBuilder()
+              .setTenantId(tenantId)
+              .setName(role.getName())
+              .addAllGrants(role.getGrantsList())
+              .setCreatedAtMs(MapCatalog.NOW_MS)
+              .build());
+    }
   }
 
   @Test
