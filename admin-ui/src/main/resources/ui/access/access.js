@@ -14,6 +14,7 @@ import { createKeyAction } from './api-keys.js';
 import { expiryCell } from './key-expiry.js';
 import { rolesField } from './roles.js';
 import './etcd.js';
+import './shared-cas.js';
 
 /**
  * @typedef {Api['User']} User
@@ -332,7 +333,8 @@ class Access extends Page {
     return html`${this.notices()} ${this.usersSection(users)}
     ${this.grants.length === 0 ? nothing : this.grantsSection()} ${isSystem ? nothing : this.rolesSection()}
     ${this.keysSection()} ${this.sessionsSection()}
-    ${isSystem ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`} ${this.dialog()}`;
+    ${isSystem ? html`<q-shared-cas .session=${this.session}></q-shared-cas>` : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`}
+    ${this.dialog()}`;
   }
 
   /** Controls that change something are hidden while the browser is read-only. @param {unknown} controls */

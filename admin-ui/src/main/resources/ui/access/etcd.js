@@ -8,6 +8,7 @@ import { plainAction } from '../components/actions.js';
 import { dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { copyButton, table } from '../components/parts.js';
+import { bindingsTable } from './shared-cas.js';
 
 /**
  * @typedef {Api['ClientCa']} ClientCa
@@ -189,6 +190,8 @@ class Etcd extends Page {
     if (!access || access.shards !== 1) return this.problem ? this.notices() : nothing;
     const isChanging = !this.session.isReadOnly();
     const cas = access.client_cas;
+    // An older gateway reports none.
+    const bindings = access.bindings ?? [];
     return html`<section>
         <div class="section-head">
           <h2 id="etcd">etcd API</h2>
@@ -232,6 +235,8 @@ class Etcd extends Page {
                 { key: (ca) => ca.fingerprint },
               )
         }
+        ${bindings.length === 0 ? nothing : html`<h3 id="etcd-bindings">Names of shared CAs</h3>`}
+        ${bindingsTable(this, 'etcd-bindings', bindings)}
       </section>
       ${this.dialog()}`;
   }

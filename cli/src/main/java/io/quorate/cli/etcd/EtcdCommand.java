@@ -6,6 +6,7 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.ConditionalUpdate;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
+import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultOptions;
@@ -15,6 +16,7 @@ import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;
 import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
 import io.quorate.client.admin.EtcdRequests.SetClientCas;
+import io.quorate.client.admin.SharedCaRequests.CaBindingInfo;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "etcd",
     header = "Connect clients of etcd's API to a tenant.",
+    subcommands = SharedCaCommand.class,
     footer = {
       "  quorate etcd show",
       "  quorate etcd client kube-apiserver --tenant k8s",
@@ -121,16 +124,7 @@ public final class EtcdCommand extends CommandGroup {
       throws IOException {
     UsageChecks.check(none == (files == null), "give either files or --none");
     UsageChecks.check(!(none && add), "--add needs files, not --none");
-    List<ClientCa> given = new ArrayList<>();
-    for (Path file : Objects.requireNonNullElse(files, List.<Path>of())) {
-      // A file may hold a private key too, which must not leave this machine.
-      given.addAll(
-          ClientCa.parse(
-              shell
-                  .readText(file)
-                  .replaceAll("(?s)-----BEGIN [A-Z ]*KEY-----.*?KEY-----", "")
-                  .getBytes(UTF_8)));
-    }
+    List<ClientCa> given = read(shell, Objects.requireNonNullElse(files, List.of()));
     EtcdClientSetup setup = setup(options, scope);
     Admin admin = setup.connection().client().admin();
     ConditionalUpdate<EtcdAccess, IOException> update =
@@ -152,6 +146,20 @@ public final class EtcdCommand extends CommandGroup {
     options.print(
         add || confirmation.isSkipped() ? ConditionalUpdate.retried(update) : update.attempt(),
         access -> describe(setup, access));
+  }
+
+  static List<ClientCa> read(Shell shell, List<Path> files) throws IOException {
+    List<ClientCa> authorities = new ArrayList<>();
+    for (Path file : files) {
+      // A file may hold a private key too, which must not leave this machine.
+      authorities.addAll(
+          ClientCa.parse(
+              shell
+                  .readText(file)
+                  .replaceAll("(?s)-----BEGIN [A-Z ]*KEY-----.*?KEY-----", "")
+                  .getBytes(UTF_8)));
+    }
+    return authorities;
   }
 
   private void confirmTrust(
@@ -256,11 +264,16 @@ public final class EtcdCommand extends CommandGroup {
     if (access.proofName() != null) {
       text.append("\nproof CN   ").append(access.proofName());
     }
-    for (ClientCaInfo ca : access.clientCas()) {
+    access.clientCas().forEach(ca -> text.append("\nclient CA  ").append(describe(ca)));
+    for (CaBindingInfo binding : access.bindings()) {
       text.append(
-          "\nclient CA  %s, until %s, SHA-256 %s"
-              .formatted(ca.subject(), ca.expiresAt(), ca.fingerprint()));
+          "\nbound CN   %s, of the shared CA %s"
+              .formatted(binding.commonName(), binding.sharedCa()));
     }
     return text.toString();
+  }
+
+  static String describe(ClientCaInfo ca) {
+    return "%s, until %s, SHA-256 %s".formatted(ca.subject(), ca.expiresAt(), ca.fingerprint());
   }
 }

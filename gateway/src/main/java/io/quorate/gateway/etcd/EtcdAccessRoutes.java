@@ -20,6 +20,7 @@ import io.quorate.internal.v1.UpdateTenantRequest;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.SharedCas;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.tls.ClientCa;
 import io.quorate.proto.tls.KeyProof;
@@ -30,6 +31,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /admin/v1/etcd}: the etcd port's address and a tenant's client CAs. One per event loop.
@@ -54,15 +56,12 @@ public record EtcdAccessRoutes(
             Future.succeededFuture(
                 describe(catalogs.tenantOf(call.caller(), call.request().tenant()))));
     routes.serve(SetClientCas.class, this::setClientCas);
+    new SharedCaActions(catalogs, client).serve(routes);
   }
 
   private Future<EtcdAccess> setClientCas(ActionRoutes.Call<SetClientCas> call) {
     TenantRecord tenant = catalogs.tenantOf(call.caller(), call.request().tenant());
-    String pem = call.request().pem();
-    List<ByteString> certificates =
-        pem == null
-            ? List.of()
-            : ClientCa.parse(pem.getBytes(UTF_8)).stream().map(ClientCa::der).distinct().toList();
+    List<ByteString> certificates = certificates(call.request().pem());
     // Nodes of an earlier version would not check the proofs.
     boolean needsProof =
         !call.caller().isStaff() && !tenant.getClientCasList().containsAll(certificates);
@@ -87,6 +86,13 @@ public record EtcdAccessRoutes(
         .map(changed -> describe(changed.getTenant()));
   }
 
+  /** The authorities of a request, as the catalog stores them. */
+  static List<ByteString> certificates(@Nullable String pem) {
+    return pem == null
+        ? List.of()
+        : ClientCa.parse(pem.getBytes(UTF_8)).stream().map(ClientCa::der).distinct().toList();
+  }
+
   private EtcdAccess describe(TenantRecord tenant) {
     return new EtcdAccess(
         tenant.getName(),
@@ -94,13 +100,15 @@ public record EtcdAccessRoutes(
         config.map(etcd -> etcd.listen().port()).orElse(null),
         tls,
         config.map(EtcdConfig::advertiseUrls).orElse(List.of()),
-        tenant.getClientCasList().stream()
-            .map(ClientCa::of)
-            .map(EtcdAccessRoutes::describe)
-            .toList(),
+        describe(tenant.getClientCasList()),
         EtcdTenants.isServed(tenant),
         KeyProof.name(catalogs.current().getCluster().getClusterId(), tenant.getTenantId()),
-        RightsTags.of(DefinitionTags.clientCas(tenant), catalogs));
+        RightsTags.of(DefinitionTags.clientCas(tenant), catalogs),
+        SharedCaActions.bindings(tenant, SharedCas.of(catalogs.tenants())).toList());
+  }
+
+  static List<ClientCaInfo> describe(List<ByteString> certificates) {
+    return certificates.stream().map(ClientCa::of).map(EtcdAccessRoutes::describe).toList();
   }
 
   private static ClientCaInfo describe(ClientCa ca) {

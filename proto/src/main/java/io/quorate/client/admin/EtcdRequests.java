@@ -1,6 +1,7 @@
 package io.quorate.client.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quorate.client.admin.SharedCaRequests.CaBindingInfo;
 import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,25 @@ public interface EtcdRequests {
       @Schema(
               "The common name of a certificate that proves an authority's key; null from an older gateway")
           @Nullable String proofName,
-      @Schema(Schema.RIGHTS_TAG) @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String etag)
+      @Schema(Schema.RIGHTS_TAG) @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String etag,
+      @Schema("The common names of shared CAs that sign in to the tenant")
+          List<CaBindingInfo> bindings)
       implements Tagged {
+    /** Without bindings. */
+    public EtcdAccess(
+        String tenant,
+        int shards,
+        @Nullable Integer port,
+        boolean tls,
+        List<String> advertiseUrls,
+        List<ClientCaInfo> clientCas,
+        @Nullable Boolean enabled,
+        @Nullable String proofName,
+        @Nullable String etag) {
+      this(
+          tenant, shards, port, tls, advertiseUrls, clientCas, enabled, proofName, etag, List.of());
+    }
+
     /** Without an entity tag. */
     public EtcdAccess(
         String tenant,
@@ -52,6 +70,7 @@ public interface EtcdRequests {
     public EtcdAccess {
       advertiseUrls = Lists.copyOrEmpty(advertiseUrls);
       clientCas = Lists.copyOrEmpty(clientCas);
+      bindings = Lists.copyOrEmpty(bindings);
     }
   }
 

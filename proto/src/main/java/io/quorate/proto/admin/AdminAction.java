@@ -18,6 +18,7 @@ import io.quorate.client.admin.MoveRequests;
 import io.quorate.client.admin.RequiredPermission;
 import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.RoleRequests;
+import io.quorate.client.admin.SharedCaRequests;
 import io.quorate.client.admin.SigningKeyRequests;
 import io.quorate.client.admin.TenantRequests;
 import io.quorate.client.admin.UserRequests;
@@ -113,6 +114,7 @@ public record AdminAction<R>(
             MoveRequests.class,
             RevertRequests.class,
             RoleRequests.class,
+            SharedCaRequests.class,
             SigningKeyRequests.class,
             TenantRequests.class,
             UserRequests.class,

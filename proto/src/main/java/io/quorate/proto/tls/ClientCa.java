@@ -108,6 +108,16 @@ public record ClientCa(X509Certificate certificate) {
     return ByteString.copyFrom(Sha256.of(identity));
   }
 
+  /** Whether this authority's key verifies a certificate's signature. Nothing else is checked. */
+  public boolean hasSigned(X509Certificate client) {
+    try {
+      client.verify(certificate.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException otherKey) {
+      return false;
+    }
+  }
+
   /**
    * Checks that this authority has issued a certificate for clients, and that both are valid.
    *

@@ -24,6 +24,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
@@ -74,6 +75,20 @@ final class EtcdClient implements AutoCloseable {
             .setSsl(true)
             .setUseAlpn(true)
             .setTrustOptions(new PemTrustOptions().addCertPath(ca.toString())));
+  }
+
+  /** A client that also presents a certificate. */
+  EtcdClient(URI url, Path ca, Path certificate, Path key) {
+    this(
+        url,
+        new HttpClientOptions()
+            .setSsl(true)
+            .setUseAlpn(true)
+            .setTrustOptions(new PemTrustOptions().addCertPath(ca.toString()))
+            .setKeyCertOptions(
+                new PemKeyCertOptions()
+                    .setCertPath(certificate.toString())
+                    .setKeyPath(key.toString())));
   }
 
   private EtcdClient(URI url, HttpClientOptions options) {

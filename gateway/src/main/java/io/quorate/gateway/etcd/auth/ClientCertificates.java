@@ -3,21 +3,29 @@ package io.quorate.gateway.etcd.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
+import io.quorate.gateway.etcd.auth.AuthorityIndex.Authority;
 import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.internal.v1.CaBinding;
+import io.quorate.internal.v1.SharedCaRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.SharedCas;
 import io.quorate.proto.tls.ClientCa;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.grpc.common.GrpcStatus;
 import java.security.GeneralSecurityException;
 import java.security.SignatureException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the tenant and the user of a connection's client certificate. The TLS handshake only proves
@@ -32,6 +40,7 @@ final class ClientCertificates {
 
   private final TenantIndex tenants;
   private final Clock clock;
+  private final AuthorityIndex authorities = new AuthorityIndex();
   private final Cache<X509Certificate, Holder> verified =
       Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
   private final Cache<X509Certificate, String> rejected =
@@ -47,8 +56,14 @@ final class ClientCertificates {
    *
    * @param ca the authority, as the catalog stores it
    * @param validUntilMs when the certificate or its authority expires
+   * @param binding null unless the authority is shared
    */
-  record Holder(int tenantId, String username, ByteString ca, long validUntilMs) {}
+  record Holder(
+      int tenantId,
+      String username,
+      ByteString ca,
+      long validUntilMs,
+      @Nullable CaBinding binding) {}
 
   ClientCertificates(TenantIndex tenants, Clock clock) {
     this.tenants = tenants;
@@ -83,44 +98,90 @@ final class ClientCertificates {
     }
     String reason = rejected.getIfPresent(certificate);
     if (reason == null) {
-      reason = "no tenant has registered its issuer, " + certificate.getIssuerX500Principal();
-      Map<Integer, Holder> holders = new HashMap<>();
-      for (TenantIndex.Authority authority : tenants.named(certificate)) {
-        try {
-          holders.put(authority.tenantId(), holder(certificate, authority));
-        } catch (GeneralSecurityException e) {
-          // A wrong signature only means that another tenant's authority has the same name.
-          reason =
-              e.getCause() instanceof SignatureException ? reason : String.valueOf(e.getMessage());
-        }
-      }
-      if (holders.size() == 1) {
-        Holder holder = holders.values().iterator().next();
+      try {
+        Holder holder = identify(certificate);
         verified.put(certificate, holder);
         firstUse.accept(holder);
         return holder;
+      } catch (GeneralSecurityException e) {
+        reason = String.valueOf(e.getMessage());
+        rejected.put(certificate, reason);
       }
-      // Prevents key substitution: an attacker can derive another key that verifies a signature.
-      reason = holders.isEmpty() ? reason : "authorities of several tenants verify it";
-      rejected.put(certificate, reason);
     }
     throw EtcdException.own(GrpcStatus.UNAUTHENTICATED, "invalid client certificate: " + reason);
   }
 
-  private Holder holder(X509Certificate certificate, TenantIndex.Authority authority)
+  /**
+   * An attacker can derive another key that verifies a given signature. So the signature of a
+   * shared CA excludes all tenants' authorities, even if the certificate is then rejected, and a
+   * certificate that several tenants verify signs in to none.
+   */
+  private Holder identify(X509Certificate certificate) throws GeneralSecurityException {
+    authorities.update(tenants.view().getTenantsList());
+    List<Authority> possible = authorities.possibleIssuers(certificate);
+    List<Authority> shared =
+        possible.stream()
+            .filter(one -> one.shared() != null && one.ca().hasSigned(certificate))
+            .toList();
+    GeneralSecurityException reason =
+        new CertificateException(
+            "no tenant has registered its issuer, " + certificate.getIssuerX500Principal());
+    Map<Integer, Holder> holders = new HashMap<>();
+    for (Authority authority : shared.isEmpty() ? possible : shared) {
+      try {
+        Holder holder = holder(certificate, authority);
+        holders.put(holder.tenantId(), holder);
+      } catch (GeneralSecurityException e) {
+        // A wrong signature only means that another tenant's authority has the same name.
+        reason = e.getCause() instanceof SignatureException ? reason : e;
+      }
+    }
+    if (holders.size() > 1) {
+      throw new CertificateException("authorities of several tenants verify it");
+    } else if (holders.isEmpty()) {
+      throw reason;
+    }
+    return holders.values().iterator().next();
+  }
+
+  private Holder holder(X509Certificate certificate, Authority authority)
       throws GeneralSecurityException {
     ClientCa ca = authority.ca();
     ca.verify(certificate, clock.instant());
     long validUntilMs = Math.min(endMs(certificate), endMs(ca.certificate()));
-    return new Holder(
-        authority.tenantId(), ClientCa.commonName(certificate), ca.der(), validUntilMs);
+    String name = ClientCa.commonName(certificate);
+    SharedCaRecord shared = authority.shared();
+    if (shared == null) {
+      return new Holder(authority.tenantId(), name, authority.der(), validUntilMs, null);
+    }
+    CaBinding binding = SharedCas.binding(shared, name);
+    int tenantId =
+        authorities
+            .tenantOf(binding)
+            .orElseThrow(
+                () ->
+                    new CertificateException(
+                        "its common name is bound to no tenant; an operator binds it with: quorate etcd shared-ca bind %s %s --tenant TENANT"
+                            .formatted(shared.getName(), name)));
+    return new Holder(tenantId, name, authority.der(), validUntilMs, binding);
   }
 
   private static long endMs(X509Certificate certificate) {
     return certificate.getNotAfter().toInstant().toEpochMilli();
   }
 
+  /** Whether the certificate is unexpired, and the catalog still leads it to the same tenant. */
   boolean isValid(Holder holder) {
-    return clock.millis() <= holder.validUntilMs() && tenants.has(holder.ca(), holder.tenantId());
+    TenantRecord tenant = tenants.find(holder.tenantId()).orElse(TenantRecord.getDefaultInstance());
+    CaBinding binding = holder.binding();
+    return clock.millis() <= holder.validUntilMs()
+        && (binding == null
+            ? tenant.getClientCasList().contains(holder.ca())
+            : tenant.getCaBindingsList().contains(binding)
+                && tenants
+                    .sharedCas()
+                    .find(binding)
+                    .filter(shared -> shared.getCertificatesList().contains(holder.ca()))
+                    .isPresent());
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.storage.control.admin.access.DisplayNames;
 import io.quorate.storage.control.admin.access.IdentityChanges;
 import io.quorate.storage.control.admin.access.Issuers;
 import io.quorate.storage.control.admin.access.RoleChanges;
+import io.quorate.storage.control.admin.access.SharedCaChanges;
 import io.quorate.storage.control.admin.access.SigningKeyRotation;
 import io.quorate.storage.control.admin.machine.MachineChanges;
 import io.quorate.storage.control.admin.tenant.BackupSchedules;
@@ -128,6 +129,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case ROTATE_SIGNING_KEY ->
           answer.setSigningKey(
               SigningKeyRotation.apply(change.getRotateSigningKey(), catalog, masterKeys.keys()));
+      case SHARED_CA -> answer.setTenant(SharedCaChanges.apply(change.getSharedCa(), catalog));
       case PUT_ROLE -> answer.setRole(RoleChanges.put(change.getPutRole(), catalog));
       case DELETE_ROLE -> answer.setRole(RoleChanges.delete(change.getDeleteRole(), catalog));
       case CHANGE_VERSION_RULE ->

@@ -42,7 +42,7 @@ final class OpenApiIT {
    * OperatorTasksIT}; or a backup: see {@code BackupGuideIT}; or a history that no example has
    * compacted: see {@code RevertIT}; or an identity provider: see {@code SingleSignOnIT}; or a
    * group that other tests don't share: see {@code GroupBackupIT}; or an authority: see {@code
-   * MachinesIT}; or zones: see {@code ZonesIT}.
+   * MachinesIT}; or zones: see {@code ZonesIT}; or a tenant with one shard: see {@code KamajiIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -60,6 +60,8 @@ final class OpenApiIT {
           "reserveGroups",
           "restartNodes",
           "setLeaderZones",
+          "bindCommonName",
+          "unbindCommonName",
           "getJob",
           "updateJob",
           "cancelJob",

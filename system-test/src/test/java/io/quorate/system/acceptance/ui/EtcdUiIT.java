@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.proto.certs.CertificateKind;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the UI tells a tenant's owner about a gateway's etcd port. */
+/** What the UI shows owners and administrators about a gateway's etcd port. */
 @SlowTest
 @Tag(Suite.ETCD)
 final class EtcdUiIT {
@@ -51,6 +52,45 @@ final class EtcdUiIT {
           .isEqualTo(200);
       trustANewAuthority(screen, files.resolve("second"));
       assertThat(staff.get("/admin/v1/etcd?tenant=etcd").required("client_cas")).hasSize(1);
+      assertThat(screen.complaints()).isEmpty();
+    }
+  }
+
+  @Test
+  void anAdministratorSharesAnAuthorityAndBindsAName(@TempDir Path files) throws Exception {
+    CertificateAuthority authority = new CertificateAuthority(files);
+    authority.create();
+    try (Chromium chromium = Chromium.start();
+        EtcdCluster etcd =
+            EtcdCluster.start(
+                "shared-ca-ui", new DevCluster.Options(1, 1, Map.of(), false).forBusyMachine());
+        Screen screen =
+            new Screen(
+                chromium.browser(),
+                etcd.cluster().url().toString().replaceFirst("/$", ""),
+                ColorScheme.LIGHT,
+                Screen.WIDE)) {
+      screen.open("/ui/tenants/system").signIn("system", "admin", etcd.cluster().password());
+      screen.button("Add a shared CA…").click();
+      Locator dialog = screen.page.locator("dialog[open]");
+      dialog.locator("[name=name]").fill("kamaji");
+      dialog.getByLabel("CA certificates").fill(Files.readString(authority.certificateFile()));
+      screen.button("Add a shared CA").click();
+      screen.button("Bind a name of kamaji").click();
+      dialog.locator("[name=name]").fill("plane-1");
+      dialog.locator("[name=tenant]").fill("etcd");
+      assertThat(screen.shoot("shared-ca-bind").axe()).isEmpty();
+      screen.button("Bind a common name").click();
+      screen.waitForText("Bound names");
+
+      assertThat(screen.shoot("shared-cas").axe()).isEmpty();
+      AdminApi staff = etcd.cluster().admin();
+      assertThat(staff.get("/admin/v1/etcd?tenant=etcd").required("bindings")).hasSize(1);
+
+      screen.button("Unbind plane-1").click();
+      dialog.locator("button").getByText("Unbind plane-1").click();
+      screen.waitForText("plane-1 unbound.");
+      assertThat(staff.get("/admin/v1/etcd?tenant=etcd").required("bindings")).isEmpty();
       assertThat(screen.complaints()).isEmpty();
     }
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public final class ClientCaChanges {
   /** Every gateway and node holds the reservations of all tenants. */
-  private static final int MAX_RESERVED = 32;
+  static final int MAX_RESERVED = 32;
 
   private ClientCaChanges() {}
 
@@ -47,9 +47,7 @@ public final class ClientCaChanges {
       requireProofs(tenant, authorities, wanted, catalog);
     }
     List<ByteString> keys = authorities.stream().map(ClientCa::keyDigest).toList();
-    catalog.tenants().stream()
-        .filter(other -> other.getTenantId() != tenant.getTenantId())
-        .forEach(other -> requireFree(keys, other, wanted.getTakeOver(), catalog));
+    requireFree(keys, tenant, wanted.getTakeOver(), catalog);
     return tenant.toBuilder()
         .clearClientCas()
         .addAllClientCas(wanted.getCertificatesList())
@@ -86,8 +84,20 @@ public final class ClientCaChanges {
                 KeyProof.require(authority, proofs, name, Instant.ofEpochMilli(catalog.nowMs())));
   }
 
-  private static void requireFree(
+  /** Rejects keys that any other tenant trusts or has reserved, or that are shared. */
+  static void requireFree(
+      List<ByteString> keys, TenantRecord own, boolean takesOver, CatalogTransaction catalog) {
+    catalog.tenants().stream()
+        .filter(other -> other.getTenantId() != own.getTenantId())
+        .forEach(other -> requireFreeOf(keys, other, takesOver, catalog));
+  }
+
+  private static void requireFreeOf(
       List<ByteString> keys, TenantRecord other, boolean takesOver, CatalogTransaction catalog) {
+    if (other.getSharedCasList().stream().flatMap(SharedCaChanges::keys).anyMatch(keys::contains)) {
+      throw ErrorCode.CONFLICT.error(
+          "this client CA is shared; an operator binds its names to tenants with quorate etcd shared-ca bind");
+    }
     if (trustedKeys(other).anyMatch(keys::contains)) {
       throw ErrorCode.CONFLICT.error(
           "another tenant has registered this client CA, so its certificates sign in there; use another authority, or remove it from that tenant first");
@@ -99,7 +109,7 @@ public final class ClientCaChanges {
     }
     if (!takesOver) {
       throw ErrorCode.CONFLICT.error(
-          "this client CA is reserved for the tenant that has removed it; an operator can move it and its clients here with quorate etcd trust --take-over");
+          "this client CA is reserved for the tenant that has removed it; an operator can move it and its clients here with --take-over");
     }
     // Each tenant's log gets a line that does not name the other.
     AuditLog.append(
