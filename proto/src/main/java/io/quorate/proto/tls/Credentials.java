@@ -61,6 +61,17 @@ record Credentials(
         trust.map(trusted -> List.of(trusted.getAcceptedIssuers())).orElse(List.of()));
   }
 
+  boolean chainSuitsBoringSsl() {
+    return Arrays.stream(keys.getCertificateChain(anyAlias(keys)))
+        .allMatch(TlsProviderChoice::suitsBoringSsl);
+  }
+
+  boolean authoritiesSuitBoringSsl() {
+    return trust.stream()
+        .flatMap(trusted -> Arrays.stream(trusted.getAcceptedIssuers()))
+        .allMatch(TlsProviderChoice::suitsBoringSsl);
+  }
+
   private static void requirePresent(String file, Buffer content) {
     if (content.length() == 0) {
       throw new TlsFileException(file + " is empty or can't be read");

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,7 +90,11 @@ public final class LiveCredentials {
   private final Map<HttpServer, ServerSSLOptions> servers = new ConcurrentHashMap<>();
   private final RejectedServers rejectedServers = new RejectedServers();
   private volatile Optional<X509ExtendedTrustManager> authorities;
+  private final TlsProviderChoice providers = new TlsProviderChoice();
   private volatile State state;
+  private volatile boolean hasBoringSsl;
+  private volatile boolean chainSuits;
+  private volatile boolean authoritiesSuit;
 
   // Guarded by this.
   private PemContents inUse;
@@ -108,16 +113,21 @@ public final class LiveCredentials {
     this.inUse = contents;
     this.seen = contents;
     this.state = stateOf(credentials);
+    this.chainSuits = credentials.chainSuitsBoringSsl();
+    this.authoritiesSuit = credentials.authoritiesSuitBoringSsl();
   }
 
   /**
-   * As {@link #open}, for the files that a section of a server's configuration names.
+   * As {@link #open}, for the files that a section of a server's configuration names. Its
+   * connections use BoringSSL where they can.
    *
    * @throws ConfigException if they are unreadable or invalid
    */
   public static LiveCredentials ofSection(Vertx vertx, String section, TlsFiles files) {
     try {
-      return open(vertx, files);
+      LiveCredentials live = open(vertx, files);
+      live.hasBoringSsl = TlsProviderChoice.loadBoringSsl();
+      return live;
     } catch (TlsFileException e) {
       throw ConfigException.unavailable(section + ": " + e.getMessage(), e);
     }
@@ -157,7 +167,7 @@ public final class LiveCredentials {
 
   /** Configures a client for TLS with these credentials and hostname verification. */
   public HttpClientOptions client(HttpClientOptions options) {
-    common(options);
+    common(options, () -> authoritiesSuit);
     return options.setVerifyHost(true);
   }
 
@@ -165,11 +175,25 @@ public final class LiveCredentials {
    * Configures a server for TLS with these credentials. With a CA, it requires client certificates.
    */
   public HttpServerOptions server(HttpServerOptions options) {
-    common(options);
+    return server(options, () -> authoritiesSuit);
+  }
+
+  /**
+   * As {@link #server(HttpServerOptions)}, for clients that other authorities have certified.
+   *
+   * @param clientCasSuit whether all of these {@link TlsProviderChoice#suitsBoringSsl suit
+   *     BoringSSL}
+   */
+  public HttpServerOptions server(HttpServerOptions options, BooleanSupplier clientCasSuit) {
+    common(options, clientCasSuit);
     return options.setClientAuth(asksForCertificates ? ClientAuth.REQUIRED : ClientAuth.NONE);
   }
 
-  private void common(TCPSSLOptions options) {
+  private void common(TCPSSLOptions options, BooleanSupplier peerCasSuit) {
+    if (hasBoringSsl) {
+      options.setSslEngineOptions(
+          TlsContexts.options(providers, () -> chainSuits && peerCasSuit.getAsBoolean()));
+    }
     options
         .setSsl(true)
         .setUseAlpn(true)
@@ -229,6 +253,8 @@ public final class LiveCredentials {
       return false;
     }
     keys.replace(credentials.keys());
+    chainSuits = credentials.chainSuitsBoringSsl();
+    authoritiesSuit = credentials.authoritiesSuitBoringSsl();
     authorities = credentials.trust();
     inUse = next;
     state = stateOf(credentials);
