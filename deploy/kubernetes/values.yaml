@@ -60,9 +60,9 @@ gateways:
   trustedProxies: []
   # Whether the service has a port for etcd's API too: docs/ETCD.md
   etcd: {enabled: false, port: 2379}
-  # 128 MB for each event loop: see config.
-  jvm: "-Xmx256m"
-  resources: {requests: {cpu: "1", memory: 512Mi}}
+  # This heap holds 10,000 connections, and the buffers of two event loops: docs/operating/FLEET.md
+  jvm: "-Xmx512m"
+  resources: {requests: {cpu: "1", memory: 768Mi}}
   # A secret of type kubernetes.io/tls with the certificate for clients, for example from cert-manager.
   # Default: gateway.pem of the cluster's secret.
   tlsSecret: ""

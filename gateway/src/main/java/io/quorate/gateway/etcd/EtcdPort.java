@@ -23,9 +23,12 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.proto.audit.RangeDeletionJournal;
+import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.grpc.common.GrpcStatus;
@@ -38,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
 
   private final Parts parts;
   private final EtcdProbes probes;
+  private final Callers callers;
   private final UserService users;
   private final CallAdmission admission;
 
@@ -87,7 +92,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     TenantIndex tenants = new TenantIndex(parts.catalogs());
     this.parts = parts;
     TenantStore store = new TenantStore(plane);
-    Callers callers =
+    this.callers =
         new Callers(
             tenants,
             parts.catalog(),
@@ -118,12 +123,35 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     }
   }
 
+  /**
+   * Signs a new connection in if it has a valid certificate. An API server opens connections to all
+   * of its endpoints, and some of them get no request for minutes.
+   */
+  public void opened(HttpConnection connection) {
+    if (!connection.isSsl() || !NettyChannels.isHttp2(connection)) {
+      return;
+    }
+    // A client without a valid certificate learns the reason from its first request.
+    callers
+        .identify(connection)
+        .onSuccess(
+            caller -> {
+              if (NettyChannels.of(connection).isOpen()
+                  && parts.limits().connect(caller.tenantId(), connection)) {
+                GuardedConnection.of(connection).identified();
+              }
+            });
+  }
+
   @Override
   public void handle(HttpServerRequest request) {
     Exchange exchange = new Exchange(request, CorrelationId.next());
     exchange.preventCaching();
     String path = Objects.requireNonNullElse(request.path(), "");
     if (GrpcRequests.isCall(request)) {
+      if (!path.equals(AUTHENTICATE)) {
+        HeaderTables.shrinkFor(request);
+      }
       serve(exchange, byGrpcPath.get(path), path.equals(AUTHENTICATE));
     } else if (!probes.serve(exchange, path)) {
       Matcher route = JSON_ROOT.matcher(path);
@@ -180,8 +208,13 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
   /** Ends the streams and the waits for locks, which would block a shutdown. */
   public Future<?> close() {
     isClosed = true;
+    return stopStreams(connection -> true);
+  }
+
+  /** Ends those on some connections; completes when they have sent their last messages. */
+  public Future<?> stopStreams(Predicate<HttpConnection> isLeaving) {
     return Future.join(
-        List.copyOf(streams).stream()
+        streams.stream().filter(stream -> isLeaving.test(stream.connection())).toList().stream()
             .map(stream -> stream.stop(EtcdError.STOPPED.exception()))
             .toList());
   }

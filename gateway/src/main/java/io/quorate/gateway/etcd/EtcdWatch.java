@@ -25,6 +25,7 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
   private final PastChanges past;
   private final long id;
   private final WatchCreateRequest request;
+  private final Runnable whenClosed;
   private final Consumer<Throwable> whenEnded;
   private Runnable leaveHub = () -> {};
   private @Nullable OpenWatch open;
@@ -47,7 +48,9 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
       PastChanges past,
       long id,
       WatchCreateRequest request,
+      Runnable whenClosed,
       Consumer<Throwable> whenEnded) {
+    this.whenClosed = whenClosed;
     this.call = call;
     this.past = past;
     this.id = id;
@@ -59,8 +62,9 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
     open = watch;
   }
 
-  /** Sends no more responses. Idempotent. */
+  /** Sends no more responses. Call it once. */
   void close() {
+    whenClosed.run();
     isClosed = true;
     leaveHub.run();
   }

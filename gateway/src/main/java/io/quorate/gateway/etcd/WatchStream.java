@@ -1,7 +1,5 @@
 package io.quorate.gateway.etcd;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.protobuf.ByteString;
 import io.quorate.etcd.v3.ResponseHeader;
 import io.quorate.etcd.v3.WatchCreateRequest;
@@ -28,7 +26,6 @@ import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +56,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
   private final TenantStore store;
   private final EtcdCall call;
   private final PastChanges past;
-  private final Map<Long, EtcdWatch> watches = new LinkedHashMap<>();
-  private final Map<Long, Runnable> quotas = new HashMap<>();
+  private final Map<Long, EtcdWatch> watches = new LinkedHashMap<>(2);
   private final WatchProgress progress;
   private long nextId;
 
@@ -119,7 +115,6 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     EtcdWatch watch = watches.remove(id);
     if (watch != null) {
       watch.close();
-      requireNonNull(quotas.remove(id)).run();
     }
     return watch != null;
   }
@@ -191,12 +186,11 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     // The request's bytes are no longer charged, so the watch keeps only its options.
     WatchCreateRequest options =
         request.toBuilder().clearKey().clearRangeEnd().clearFilters().build();
-    EtcdWatch watch = new EtcdWatch(call, past, id, options, why -> ended(id, why));
+    EtcdWatch watch = new EtcdWatch(call, past, id, options, quota, why -> ended(id, why));
     if (request.getStartRevision() == 0) {
       watch.reported(state.revision());
     }
     watches.put(id, watch);
-    quotas.put(id, quota);
     Future<Void> created = send(call.watchResponse(state.revision(), id).setCreated(true));
     long from = store.watchStart(call.tenantId(), request.getStartRevision());
     if (call.responses().isOver()) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.quorate.gateway.http.Exchange;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,10 @@ public abstract class CallResponse<R extends Message> {
 
   /** Runs when the call is over without a response. */
   protected void abandoned() {}
+
+  public HttpConnection connection() {
+    return exchange.request().connection();
+  }
 
   /** Whether the response has ended, or the client has disconnected. */
   public boolean isOver() {

@@ -2,12 +2,14 @@ package io.quorate.gateway.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.internal.v1.GatewayLoad;
 import io.quorate.proto.access.TokenVerifier;
 import io.quorate.proto.clock.ClusterClock;
+import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.metrics.CumulativeHistogram;
 import io.quorate.proto.metrics.LatencyCounts;
@@ -297,7 +299,17 @@ public final class GatewayMetrics {
         .description("The most connections that the gateway admits")
         .register(registry);
     Gauge.builder("quorate.gateway.watches.limit", () -> load.get().getMaxWatches())
-        .description("The most watches that the gateway admits, over all event loops")
+        .description("The most watches that the gateway admits")
+        .register(registry);
+  }
+
+  /** Exports the connections that are not admitted at once. */
+  public void admission(PortGuard guard) {
+    Gauge.builder("quorate.gateway.connections.waiting", guard::waiting)
+        .description("New connections that wait for their handshake to begin")
+        .register(registry);
+    FunctionCounter.builder("quorate.gateway.connections.rejected", guard, PortGuard::rejected)
+        .description("Connections closed because the gateway was full, or they had waited too long")
         .register(registry);
   }
 

@@ -162,6 +162,11 @@ public final class DelayingAdmission {
     }
   }
 
+  /** Counts a connection without a request for a tenant, unless that has reached its limit. */
+  public boolean connect(int tenantId, HttpConnection connection) {
+    return connections.connect(connection, meters.of(tenantId));
+  }
+
   /**
    * Counts a request and its connection for a tenant.
    *
@@ -170,11 +175,12 @@ public final class DelayingAdmission {
    */
   public void open(int tenantId, HttpServerRequest request, boolean isLong) {
     HttpConnection connection = request.connection();
-    if (!connections.connect(connection, meters.of(tenantId))) {
+    if (!connect(tenantId, connection)) {
       metrics.shed(ShedReason.CONNECTIONS);
       // Otherwise the tenant would keep the excess connection.
       var unused = connection.shutdown();
-      throw ErrorCode.TOO_MANY_CONNECTIONS.error("the tenant has reached its connection limit");
+      throw ErrorCode.TOO_MANY_CONNECTIONS.error(
+          "the tenant has reached its connection limit; close some, add gateways, or raise its limit");
     }
     connections.open().admit(request, tenantId, isLong);
   }

@@ -1,5 +1,6 @@
 package io.quorate.gateway.quota;
 
+import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.guard.GuardedConnection;
@@ -17,9 +18,19 @@ public final class OpenRequests {
   /** About the head of a request with a token, so that certificates allow no more requests. */
   private static final long LEAST_BYTES = 1_280;
 
-  private final BufferBudget budget;
+  /** What a request holds, unless the limit on streams accounts for it. */
+  private static final long LEAST_SHORT_BYTES = 3 << 10;
 
-  public OpenRequests(long limitBytes) {
+  private final BufferBudget budget;
+  private final SharedLimit streams;
+
+  /**
+   * Creates the budget of one event loop.
+   *
+   * @param streams bounds the requests that may stay open for any time
+   */
+  public OpenRequests(long limitBytes, SharedLimit streams) {
+    this.streams = streams;
     this.budget = new BufferBudget(limitBytes);
   }
 
@@ -31,11 +42,26 @@ public final class OpenRequests {
    */
   public void admit(HttpServerRequest request, int tenantId, boolean isLong) {
     BufferBudget.Share share = budget.of(tenantId);
-    long bytes = Math.max(LEAST_BYTES, GuardedConnection.headBytes(request) + request.bytesRead());
-    if ((isLong && !share.hasRoom(bytes + HEADROOM_BYTES)) || !share.reserve(bytes)) {
+    long bytes =
+        Math.max(
+            isLong ? LEAST_BYTES : LEAST_SHORT_BYTES,
+            GuardedConnection.headBytes(request) + request.bytesRead());
+    if (!share.hasRoom(isLong ? bytes + HEADROOM_BYTES : bytes)) {
       throw ErrorCode.TOO_MANY_REQUESTS.error(
-          "the tenant has too many open requests at this gateway; close some, or send smaller headers");
+          "the tenant has too many open requests at this gateway; close some, send smaller headers, or raise limits.buffered_bytes");
     }
-    GuardedConnection.of(request.connection()).authenticated(request, () -> share.release(bytes));
+    if (isLong) {
+      streams.acquire(tenantId);
+    }
+    var unused = share.reserve(bytes);
+    GuardedConnection.of(request.connection())
+        .authenticated(
+            request,
+            () -> {
+              share.release(bytes);
+              if (isLong) {
+                streams.release(tenantId);
+              }
+            });
   }
 }

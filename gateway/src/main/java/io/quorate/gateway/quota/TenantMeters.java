@@ -76,6 +76,11 @@ public final class TenantMeters {
     }
   }
 
+  /** The number of gateways in the cluster, as last reported. */
+  public int gateways() {
+    return gateways;
+  }
+
   /** Returns a tenant's limits over all gateways. */
   public RateLimits limits(int tenantId) {
     return of(tenantId).limits();

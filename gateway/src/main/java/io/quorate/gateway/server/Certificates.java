@@ -1,5 +1,6 @@
 package io.quorate.gateway.server;
 
+import io.quorate.gateway.etcd.auth.ClientCaKeys;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.tls.LiveCredentials;
 import io.vertx.core.Vertx;
@@ -45,11 +46,11 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
   /**
    * As {@link #secure}, for a server that requests client certificates and verifies them itself.
    */
-  HttpServerOptions secureWithClients(HttpServerOptions options) {
+  HttpServerOptions secureWithClients(HttpServerOptions options, ClientCaKeys authorities) {
     edge.ifPresent(
         credentials ->
             credentials
-                .server(options)
+                .server(options, authorities::suitBoringSsl)
                 .setClientAuth(ClientAuth.REQUEST)
                 .setTrustOptions(TrustOptions.wrap(new AnyClientCertificate())));
     return options;

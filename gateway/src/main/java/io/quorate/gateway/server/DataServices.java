@@ -26,6 +26,7 @@ import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.etcd.EtcdPort;
 import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.fair.OperationSlots;
+import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.BoundedBody;
 import io.quorate.gateway.http.BufferBudget;
@@ -61,10 +62,12 @@ import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** All HTTP routes and gRPC services for data on one event loop, with their dependencies. */
@@ -89,6 +92,7 @@ final class DataServices {
       Dispatcher dispatcher,
       Access access,
       TenantMeters meters,
+      SharedLimit watchLimit,
       GatewayMetrics metrics,
       CatalogClient catalog,
       RangeDeletionJournal deletions,
@@ -120,6 +124,7 @@ final class DataServices {
             dispatcher,
             plane.loop(),
             new BufferBudget(bufferedBytes),
+            watchLimit,
             meters::mayReceive,
             limits.requestTimeoutMs(),
             limits.idleTimeoutMs(),
@@ -237,6 +242,11 @@ final class DataServices {
             shared.traces(),
             shared.health()::ready),
         Clock.systemUTC());
+  }
+
+  /** Ends the watches on some connections. */
+  void endWatches(Set<HttpConnection> connections) {
+    watches.endOn(connections);
   }
 
   /** Ends watches, long polls and pending lock and election calls, which would block shutdown. */

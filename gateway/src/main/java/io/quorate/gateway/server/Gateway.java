@@ -1,5 +1,6 @@
 package io.quorate.gateway.server;
 
+import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.problem.CorrelationId;
@@ -36,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * operators' port with metrics and health.
  *
  * <p>Graceful shutdown loses no request: readiness fails, load balancers get a moment to notice,
- * then the listener closes while requests in flight are drained.
+ * then the listeners close, and the clients are let go gradually, with their requests in flight
+ * drained.
  */
 public final class Gateway {
   private static final Logger log = LoggerFactory.getLogger(Gateway.class);
@@ -90,7 +92,17 @@ public final class Gateway {
     ClusterClock clock = ClusterClock.ofSystem();
     modules.metrics().clock(clock);
     modules.metrics().reloads(live::rejection);
-    PortGuard guard = new PortGuard(config.limits().portBounds());
+    ClientCapacity capacity = config.limits().capacity();
+    PortGuard guard =
+        new PortGuard(
+            config.limits().portBounds(),
+            () -> capacity.remedy(live.get().limits().maxConnections()));
+    log.info(
+        "client limits connections={} watches={} heap_mib={}",
+        config.limits().maxConnections(),
+        capacity.watches(),
+        Runtime.getRuntime().maxMemory() >> 20);
+    modules.metrics().admission(guard);
     live.onReload(next -> guard.limitTo(next.limits().portBounds()));
     this.shared =
         new GatewayVerticle.Shared(
@@ -101,6 +113,8 @@ public final class Gateway {
             links,
             health,
             guard,
+            new SharedLimit("streams", capacity.watches()),
+            new SharedLimit("watches", capacity.watches()),
             certificates,
             modules,
             new TenantMeters(catalog, () -> live.get().limits().tenantRates()),

@@ -124,6 +124,10 @@ public record GatewayConfig(
           next.tenantRates);
     }
 
+    ClientCapacity capacity() {
+      return ClientCapacity.of(eventLoops, bufferedBytes);
+    }
+
     PortGuard.Bounds portBounds() {
       return PortGuard.Bounds.of(maxConnections, eventLoops, bodyTimeoutMs);
     }

@@ -82,10 +82,10 @@ public final class GatewayConfigFile {
             .means("Timeout for receiving a request's body"),
         Setting.number("limits.idle_timeout_ms", 75_000, 1_000, 60 * MINUTE_MS)
             .means("Connections without traffic are closed after this"),
-        Setting.number("limits.max_connections", 10_000, 1, 10_000_000)
+        Setting.number("limits.max_connections", 0, 0, 10_000_000)
             .means(
-                "Maximum client connections on both ports; clients that have not signed"
-                    + " in can use a quarter")
+                "Maximum client connections on both ports, if the heap and the limit on open files"
+                    + " allow that many; 0: as many as they allow")
             .reloadable(),
         Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
             .means(
@@ -112,7 +112,7 @@ public final class GatewayConfigFile {
         Setting.number("limits.tenant_connections", 0, 0, 10_000_000)
             .means(
                 "Default limit of a tenant's connections over all gateways; 0: no limit."
-                    + " A tenant never gets more than 3/4 of `limits.max_connections`")
+                    + " A tenant never gets more than 3/4 of a gateway's")
             .reloadable(),
         Setting.number("limits.tenant_watches", 0, 0, 10_000_000)
             .means("Default limit of a tenant's watches over all gateways; 0: no limit")
@@ -227,14 +227,17 @@ public final class GatewayConfigFile {
   }
 
   private static GatewayConfig.Limits limits(Settings settings) {
+    int eventLoops = eventLoops(settings);
+    long bufferedBytes = settings.number("limits.buffered_bytes");
     return new GatewayConfig.Limits(
         settings.integer("limits.request_timeout_ms"),
         settings.integer("limits.prefix_delete_timeout_ms"),
         settings.integer("limits.body_timeout_ms"),
         settings.integer("limits.idle_timeout_ms"),
-        settings.integer("limits.max_connections"),
-        settings.number("limits.buffered_bytes"),
-        eventLoops(settings),
+        ClientCapacity.of(eventLoops, bufferedBytes)
+            .connections(settings.integer("limits.max_connections")),
+        bufferedBytes,
+        eventLoops,
         settings.integer("limits.shutdown_wait_ms"),
         new BatchLimits(
             settings.integer("limits.group_operations"),

@@ -25,7 +25,7 @@ public final class GatewayMain {
 
   private static final int USAGE = 2;
   private static final int FAILED = 1;
-  private static final int STOP_MS = 20_000;
+  private static final int STOP_MS = GradualDrain.MAX_MS + 20_000;
 
   private GatewayMain() {}
 

@@ -6,6 +6,8 @@ import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.etcd.EtcdPort;
+import io.quorate.gateway.etcd.auth.ClientCaKeys;
+import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.quota.OpenRequests;
 import io.quorate.gateway.quota.RateExchange;
 import io.quorate.gateway.quota.RateLimitAdmission;
@@ -28,17 +30,15 @@ import io.quorate.proto.clock.ClockPoll;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.Relays;
-import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,6 @@ final class GatewayVerticle extends VerticleBase {
 
   private static final Logger log = LoggerFactory.getLogger(GatewayVerticle.class);
 
-  private static final int SHUTDOWN_SECONDS = 10;
   private static final int CHARGE_STREAMS_MS = 250;
   private static final int AUDIT_DELETIONS_MS = 1_000;
   private static final int CATALOG_RETRY_MS = 50;
@@ -71,6 +70,8 @@ final class GatewayVerticle extends VerticleBase {
       Relays relays,
       HealthProbes health,
       PortGuard guard,
+      SharedLimit streams,
+      SharedLimit watches,
       Certificates certificates,
       GatewayModules modules,
       TenantMeters meters,
@@ -81,17 +82,15 @@ final class GatewayVerticle extends VerticleBase {
     }
 
     LoadGauge load() {
-      return new LoadGauge(live, guard, modules.metrics(), health);
+      return new LoadGauge(live, guard, modules.metrics(), health, watches.limit());
     }
   }
 
   private final Shared shared;
   private final boolean dividesRates;
-  private @Nullable HttpServer server;
-
+  private final List<ClientPort> ports = new CopyOnWriteArrayList<>();
   private Supplier<Future<?>> openEtcd = Future::succeededFuture;
   private @Nullable Future<?> etcdOpened;
-  private Supplier<Future<?>> closeEtcd = Future::succeededFuture;
   private Supplier<Future<?>> stopEtcdStreams = Future::succeededFuture;
   private Supplier<Future<?>> shutdown = Future::succeededFuture;
 
@@ -151,6 +150,7 @@ final class GatewayVerticle extends VerticleBase {
             dispatcher,
             access,
             shared.meters(),
+            shared.watches(),
             modules.metrics(),
             parts.client(),
             deletions,
@@ -161,7 +161,7 @@ final class GatewayVerticle extends VerticleBase {
             access,
             modules.metrics(),
             () -> shared.config().limits().tenantConnections(),
-            new OpenRequests(config.limits().bufferedBytes()),
+            new OpenRequests(config.limits().bufferedBytes(), shared.streams()),
             LoopTimer.of(vertx));
     AlignedTimer.setPeriodic(vertx, CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
     RateExchange rates =
@@ -179,15 +179,18 @@ final class GatewayVerticle extends VerticleBase {
             admission,
             shared.traces());
     HttpServerOptions options = certificates.secure(HttpOptions.edge(config.listen(), config));
-    HttpServer listening = server(options);
-    server = listening;
+    ClientPort nativePort =
+        new ClientPort(
+            vertx,
+            shared,
+            admission,
+            options,
+            new ClientApis.Native(shared.live(), door, services));
+    ports.add(nativePort);
     shutdown =
         () -> {
           openEtcd = Future::succeededFuture;
-          Future<?> etcdClosed = closeEtcd.get();
-          // The last progress of etcd's watches needs the hub.
-          stopEtcdStreams.get().onComplete(stopped -> services.close());
-          return Future.join(etcdClosed, listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS))
+          return closePorts(services)
               .eventually(
                   () -> deletions.close().timeout(AUDIT_DELETIONS_MS, TimeUnit.MILLISECONDS))
               .eventually(() -> rates == null ? Future.<Void>succeededFuture() : rates.close())
@@ -205,16 +208,18 @@ final class GatewayVerticle extends VerticleBase {
     if (shared.traces().isOn()) {
       traceJobs(parts.client());
     }
-    return shared
-        .guard()
-        .listen(
-            listening,
-            connection -> {
-              AnonymousResetLimit.install(connection);
-              opened(connection, admission);
-            },
-            request -> door.handle(shared.config().auth().proxies().resolve(request)))
-        .onSuccess(bound -> certificates.follow(bound, options));
+    return nativePort.listen();
+  }
+
+  private Future<?> closePorts(DataServices services) {
+    int drainMs = GradualDrain.durationMs(shared.guard().connections(), shared.meters().gateways());
+    return Future.join(ports.stream().map(port -> port.drain(drainMs)).toList())
+        .transform(
+            drained -> {
+              // The last progress of etcd's watches needs the hub.
+              stopEtcdStreams.get().onComplete(stopped -> services.close());
+              return Future.join(ports.stream().map(ClientPort::close).toList());
+            });
   }
 
   private void traceJobs(CatalogClient client) {
@@ -258,43 +263,17 @@ final class GatewayVerticle extends VerticleBase {
 
   private Future<?> listenEtcd(EtcdConfig config, EtcdPort port, RateLimitAdmission admission) {
     HttpServerOptions options =
-        shared.certificates().secureWithClients(HttpOptions.etcd(config.listen(), shared.config()));
-    HttpServer listening = server(options);
-
-    closeEtcd = () -> listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+        shared
+            .certificates()
+            .secureWithClients(
+                HttpOptions.etcd(config.listen(), shared.config()),
+                new ClientCaKeys(shared.catalog()));
+    ClientPort etcd =
+        new ClientPort(vertx, shared, admission, options, new ClientApis.Etcd(shared.live(), port));
+    ports.add(etcd);
     stopEtcdStreams = port::close;
-    return shared
-        .guard()
-        .listen(
-            listening,
-            connection -> {
-              AnyAuthority.install(connection);
-              GracefulGoAway.install(connection);
-              opened(connection, admission);
-            },
-            request -> {
-              if (!InvalidRequests.rejectsFraming(request)) {
-                port.handle(shared.config().auth().proxies().resolve(request));
-              }
-            })
-        .recover(failure -> PortGuard.notBound("etcd.listen", config.listen(), failure))
-        .onSuccess(bound -> shared.certificates().follow(bound, options));
-  }
-
-  private HttpServer server(HttpServerOptions options) {
-    return vertx
-        .createHttpServer(options)
-        .invalidRequestHandler(InvalidRequests::handle)
-        .exceptionHandler(failure -> log.debug("a connection failed", failure));
-  }
-
-  private void opened(HttpConnection connection, RateLimitAdmission admission) {
-    SharedFlush.install(connection);
-    ConnectionKeepAlive.install(connection, shared.config().limits().idleTimeoutMs());
-    PendingResponses.install(connection);
-    SendBufferLimit.bound(connection);
-    admission.opened(connection);
-    connection.closeHandler(closed -> admission.closed(connection));
+    return etcd.listen()
+        .recover(failure -> PortGuard.notBound("etcd.listen", config.listen(), failure));
   }
 
   /**
@@ -323,7 +302,7 @@ final class GatewayVerticle extends VerticleBase {
 
   /** The port that was bound. */
   int port() {
-    return server == null ? 0 : server.actualPort();
+    return ports.isEmpty() ? 0 : ports.get(0).port();
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.quorate.gateway.server;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.quorate.proto.vertx.NettyChannels;
@@ -15,51 +14,38 @@ import java.util.concurrent.TimeUnit;
  * Announces the shutdown of an HTTP/2 connection one round trip before Vert.x begins it (RFC 9113
  * §6.8). Requests that are on the wire would otherwise fail, and etcd's clients don't retry writes.
  */
-final class GracefulGoAway extends ChannelInboundHandlerAdapter {
+final class GracefulGoAway {
   private static final long ROUND_TRIP_MS = 2_000;
 
-  private final HttpConnection connection;
-  private final ChannelHandlerContext http2;
+  private GracefulGoAway() {}
 
-  private GracefulGoAway(HttpConnection connection, ChannelHandlerContext http2) {
-    this.connection = connection;
-    this.http2 = http2;
-  }
-
-  /** Installs this from a server's connection handler. Ignores HTTP/1 connections. */
-  static void install(HttpConnection connection) {
-    if (NettyChannels.isHttp2(connection)) {
-      ChannelHandlerContext http2 = NettyChannels.handlerContext(connection);
-      http2.pipeline().addBefore(http2.name(), null, new GracefulGoAway(connection, http2));
+  /** Completes when the shutdown can begin; at once for an HTTP/1 connection. */
+  static Future<?> announce(HttpConnection connection) {
+    Http2ConnectionHandler http2 = NettyChannels.http2(connection);
+    if (http2 == null || !NettyChannels.of(connection).isOpen()) {
+      return Future.succeededFuture();
     }
-  }
-
-  @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (!NettyChannels.isShutdown(event)) {
-      context.fireUserEventTriggered(event);
-      return;
-    }
+    ChannelHandlerContext context = NettyChannels.handlerContext(connection);
     // The frame bypasses the connection's state, since Vert.x closes an idle connection at any
     // GOAWAY.
     var unused =
-        ((Http2ConnectionHandler) http2.handler())
+        http2
             .encoder()
             .frameWriter()
             .writeGoAway(
-                http2,
+                context,
                 Integer.MAX_VALUE,
                 Http2Error.NO_ERROR.code(),
                 Unpooled.EMPTY_BUFFER,
-                http2.newPromise());
+                context.newPromise());
     // A client may acknowledge the first ping before it has sent the requests that it had queued.
-    ping()
-        .compose(first -> ping())
+    return ping(connection)
+        .compose(first -> ping(connection))
         .timeout(ROUND_TRIP_MS, TimeUnit.MILLISECONDS)
-        .onComplete(waited -> context.fireUserEventTriggered(event));
+        .otherwiseEmpty();
   }
 
-  private Future<Buffer> ping() {
+  private static Future<Buffer> ping(HttpConnection connection) {
     return connection.ping(Buffer.buffer(new byte[Long.BYTES]));
   }
 }

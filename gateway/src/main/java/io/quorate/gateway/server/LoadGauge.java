@@ -1,7 +1,6 @@
 package io.quorate.gateway.server;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
-import io.quorate.gateway.watch.WatchHub;
 import io.quorate.internal.v1.GatewayLoad;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.settings.SoftwareVersion;
@@ -9,7 +8,11 @@ import java.util.function.Supplier;
 
 /** Reads how full this gateway is, for its metrics and its reports. Thread-safe. */
 record LoadGauge(
-    Supplier<GatewayConfig> config, PortGuard guard, GatewayMetrics metrics, HealthProbes health) {
+    Supplier<GatewayConfig> config,
+    PortGuard guard,
+    GatewayMetrics metrics,
+    HealthProbes health,
+    int maxWatches) {
 
   GatewayLoad read() {
     GatewayConfig.Limits limits = config.get().limits();
@@ -19,7 +22,7 @@ record LoadGauge(
         .setConnections(guard.connections())
         .setMaxConnections(limits.maxConnections())
         .setWatches(metrics.openWatches())
-        .setMaxWatches((long) WatchHub.MAX_WATCHES * limits.eventLoops())
+        .setMaxWatches(maxWatches)
         .build();
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.v1.WatchStatus;
 import io.quorate.v1.WatchStatus.State;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.http.HttpConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -283,5 +284,10 @@ final class AtomicWatch implements WatchSink {
   @Override
   public void whenDrained(Runnable task) {
     client.whenDrained(task);
+  }
+
+  @Override
+  public @Nullable HttpConnection connection() {
+    return client.connection();
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.proto.watch.Positions;
 import io.quorate.v1.WatchResponse;
 import io.quorate.v1.WatchStatus;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,5 +92,10 @@ final class GrpcSink implements StatusSink {
       return;
     }
     queued.sending(message.length(), reply.send(WatchResponse.getDefaultInstance(), message));
+  }
+
+  @Override
+  public HttpConnection connection() {
+    return reply.connection();
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.proto.watch.Positions;
 import io.quorate.v1.WatchStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
@@ -107,5 +108,10 @@ final class SseSink implements StatusSink {
       return;
     }
     queued.sending(events.length(), response.write(events));
+  }
+
+  @Override
+  public HttpConnection connection() {
+    return exchange.request().connection();
   }
 }

@@ -50,10 +50,10 @@ final class WatchBroadcast {
   private final LoopScheduler loop;
   private final BufferBudget.Share room;
   private final Runnable whenUnused;
-  private final List<Part> parts = new ArrayList<>();
+  private final List<Part> parts = new ArrayList<>(1);
 
   /** Round-robin: the first one has waited longest, and none is ahead of those behind it. */
-  private final Deque<WatcherBatch> batches = new ArrayDeque<>();
+  private final Deque<WatcherBatch> batches = new ArrayDeque<>(1);
 
   /** The position after all changes received from the groups. */
   private Positions at;

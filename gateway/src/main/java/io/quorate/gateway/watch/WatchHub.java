@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.fair.LoopScheduler;
+import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.WatchState;
@@ -14,6 +15,7 @@ import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * only.
  */
 public final class WatchHub {
-  public static final int MAX_WATCHES = 50_000;
-  static final int MAX_TENANT_WATCHES = 20_000;
-
   private static final long MAX_HEARTBEAT_MS = 15_000;
   private static final int TICK_MS = 1_000;
   private static final int THROTTLE_RETRY_MS = 10;
@@ -39,6 +39,7 @@ public final class WatchHub {
   private final Dispatcher dispatcher;
   private final LoopScheduler loop;
   private final BufferBudget budget;
+  private final SharedLimit limit;
   private final IntPredicate mayReceive;
   private final HistoryReads history;
   private final GatewayMetrics metrics;
@@ -46,7 +47,6 @@ public final class WatchHub {
   private final long heartbeatNanos;
   private final Map<WatchedKeys, WatchBroadcast> broadcasts = new HashMap<>();
   private final Set<Watcher> watchers = new LinkedHashSet<>();
-  private final Map<Integer, Integer> watchersOf = new HashMap<>();
   private final Map<Integer, List<Watcher>> throttled = new LinkedHashMap<>();
   private boolean isRetryScheduled;
   private int countedLive;
@@ -63,6 +63,7 @@ public final class WatchHub {
       Dispatcher dispatcher,
       LoopScheduler loop,
       BufferBudget budget,
+      SharedLimit limit,
       IntPredicate mayReceive,
       long timeoutMs,
       long idleTimeoutMs,
@@ -72,6 +73,7 @@ public final class WatchHub {
     this.metrics = metrics;
     this.loop = loop;
     this.budget = budget;
+    this.limit = limit;
     this.mayReceive = mayReceive;
     this.timeoutNanos = timeoutMs * 1_000_000;
     this.history = new HistoryReads(dispatcher, loop, timeoutNanos);
@@ -108,19 +110,18 @@ public final class WatchHub {
 
   private Future<Watcher> openPlain(
       WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {
-    if (watchers.size() >= MAX_WATCHES
-        || watchersOf.getOrDefault(keys.tenantId(), 0) >= MAX_TENANT_WATCHES) {
-      return Future.failedFuture(
-          ErrorCode.TOO_MANY_REQUESTS.error(
-              "too many watches at this gateway; close some, or watch a prefix"));
+    try {
+      limit.acquire(keys.tenantId());
+    } catch (QuorateException full) {
+      return Future.failedFuture(full);
     }
     return new WatchOpening(keys, dispatcher, history, timeoutNanos)
         .open(start)
+        .onFailure(failure -> limit.release(keys.tenantId()))
         .map(
             opened -> {
               Watcher watcher = new Watcher(this, keys, opened.cursor(), access, sink, dispatcher);
               watchers.add(watcher);
-              watchersOf.merge(keys.tenantId(), 1, Integer::sum);
               watcher.start(opened.first());
               return watcher;
             });
@@ -208,16 +209,24 @@ public final class WatchHub {
 
   void remove(Watcher watcher) {
     if (watchers.remove(watcher)) {
-      int tenantId = watcher.keys().tenantId();
-      watchersOf.computeIfPresent(tenantId, (id, count) -> count == 1 ? null : count - 1);
+      limit.release(watcher.keys().tenantId());
     }
   }
 
   /** Ends all watches on shutdown, which would otherwise wait for these open streams. */
   public void close() {
+    end(watcher -> true);
+  }
+
+  /** Ends the streams of watches on connections that a stopping gateway lets go. */
+  public void endOn(Set<HttpConnection> connections) {
+    end(watcher -> connections.contains(watcher.connection()));
+  }
+
+  private void end(Predicate<Watcher> isLeaving) {
     QuorateException why =
         ErrorCode.UNAVAILABLE.error("this gateway is shutting down; resume at another one");
-    List.copyOf(watchers).forEach(watcher -> watcher.end(why));
+    watchers.stream().filter(isLeaving).toList().forEach(watcher -> watcher.end(why));
   }
 
   private void tick() {

@@ -2,6 +2,8 @@ package io.quorate.gateway.watch;
 
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.watch.Positions;
+import io.vertx.core.http.HttpConnection;
+import org.jspecify.annotations.Nullable;
 
 /** The stream of one watching client. On its event loop only; throws nothing. */
 public interface WatchSink {
@@ -44,5 +46,10 @@ public interface WatchSink {
    */
   default boolean hasPolledRights() {
     return false;
+  }
+
+  /** The client's connection; null unless the watch is a stream of its own. */
+  default @Nullable HttpConnection connection() {
+    return null;
   }
 }

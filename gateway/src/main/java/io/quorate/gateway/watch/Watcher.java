@@ -10,6 +10,7 @@ import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpConnection;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -81,6 +82,10 @@ final class Watcher implements OpenWatch {
 
   WatchedKeys keys() {
     return keys;
+  }
+
+  @Nullable HttpConnection connection() {
+    return sink.connection();
   }
 
   WatchCursor cursor() {

@@ -20,7 +20,7 @@ final class WatcherBatch {
   private static final int COPIES_PER_ENCODING = 8;
 
   private final WatchBroadcast broadcast;
-  private final Set<Watcher> watchers = new LinkedHashSet<>();
+  private final Set<Watcher> watchers = new LinkedHashSet<>(2);
   private final List<WatchPage> pending = new ArrayList<>();
   private long pendingBytes;
   private Positions at;

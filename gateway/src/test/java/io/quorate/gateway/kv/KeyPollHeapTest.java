@@ -26,17 +26,16 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The 10,000 long polls that an event loop accepts of a tenant fit into its part of the default
- * heap.
+ * The long polls that a gateway accepts of a tenant fit into its heap. A small heap limits them
+ * before the limit of 10,000 does.
  */
 @SlowTest
 @Tag(Suite.CLIENTS)
 final class KeyPollHeapTest {
 
-  private static final int ACCEPTED = KeyPolls.MAX_TENANT_POLLS;
   private static final int POLLS_PER_CONNECTION = 250;
 
   @AutoClose private final Vertx vertx = Vertx.vertx();
@@ -75,12 +74,17 @@ final class KeyPollHeapTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, ACCEPTED * 2})
-  void pollsFitAndFurtherOnesAreRejected(int keys) throws Exception {
+  @CsvSource({
+    "1, 352m, 10000, too many long polls",
+    "20000, 352m, 10000, too many long polls",
+    "20000, 128m, 3994, too many streams"
+  })
+  void pollsFitAndFurtherOnesAreRejected(int keys, String heap, int accepted, String reason)
+      throws Exception {
     Process server =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
+                "-Xmx" + heap,
                 "-Xmn32m",
                 "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
@@ -93,7 +97,7 @@ final class KeyPollHeapTest {
       int port = reply(replies);
       List<HttpClient> connections = new ArrayList<>();
       List<Future<String>> polls = new ArrayList<>();
-      while (polls.size() < ACCEPTED + 4 * POLLS_PER_CONNECTION) {
+      while (polls.size() < accepted + 4 * POLLS_PER_CONNECTION) {
         HttpClient connection = connect(port);
         connections.add(connection);
         for (int i = 0; i < POLLS_PER_CONNECTION; i++) {
@@ -108,17 +112,15 @@ final class KeyPollHeapTest {
       assertThat(polls.stream().filter(Future::isComplete).map(Future::result))
           .allSatisfy(
               refusal ->
-                  assertThat(refusal)
-                      .startsWith("429")
-                      .contains("too_many_requests", "too many long polls"))
-          .hasSize(polls.size() - ACCEPTED);
+                  assertThat(refusal).startsWith("429").contains("too_many_requests", reason))
+          .hasSize(polls.size() - accepted);
 
       RawHttp.once(port, "PUT", "/v1/kv/flag-0", EdgeFixture.OWNER, "on".getBytes(UTF_8));
       assertThat(polls.get(0).await()).isEqualTo("200 on");
       Eventually.until(
           () ->
               polls.stream().filter(poll -> "200 on".equals(poll.result())).count()
-                  == (keys == 1 ? ACCEPTED : 1));
+                  == (keys == 1 ? accepted : 1));
       connections.forEach(connection -> connection.close().await());
       Eventually.until(() -> liveWatches(server, replies) == 0);
     } finally {

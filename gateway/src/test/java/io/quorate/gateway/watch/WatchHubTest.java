@@ -8,6 +8,7 @@ import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.FakeLoop;
 import io.quorate.gateway.fair.LoopScheduler;
+import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CurrentRouting;
@@ -74,6 +75,7 @@ final class WatchHubTest {
           dispatcher,
           scheduler,
           new BufferBudget(2 << 20),
+          new SharedLimit("watches", 50_000),
           tenantId -> mayReceive,
           1_000,
           75_000,
@@ -424,7 +426,14 @@ final class WatchHubTest {
             routing, groups, loop, BatchLimits.DEFAULTS, METRICS, SlowLog.OFF, Traces.OFF);
     WatchHub busy =
         new WatchHub(
-            wide, scheduler, new BufferBudget(2 << 20), tenantId -> true, 60_000, 75_000, METRICS);
+            wide,
+            scheduler,
+            new BufferBudget(2 << 20),
+            new SharedLimit("watches", 50_000),
+            tenantId -> true,
+            60_000,
+            75_000,
+            METRICS);
     groups.isSlow = true;
     List<Future<OpenWatch>> opened = new ArrayList<>();
     for (int i = 0; i <= BatchLimits.DEFAULTS.tenantOperations(); i++) {

@@ -10,7 +10,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.internal.http.HttpClientInternal;
 import io.vertx.core.net.impl.ConnectionBase;
-import io.vertx.core.net.impl.ShutdownEvent;
 import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +36,6 @@ public final class NettyChannels {
 
   public static boolean isHttp2(HttpConnection connection) {
     return http2(connection) != null;
-  }
-
-  /** Whether an event in a pipeline announces the graceful shutdown of its server. */
-  public static boolean isShutdown(Object event) {
-    return event instanceof ShutdownEvent;
   }
 
   /**

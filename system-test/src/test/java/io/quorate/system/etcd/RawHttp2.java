@@ -17,12 +17,15 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A plaintext HTTP/2 connection that sends what no library would. For one thread. */
+/** An HTTP/2 connection that sends what no library would. For one thread. */
 final class RawHttp2 implements AutoCloseable {
   static final int DATA = 0;
   static final int RESET = 3;
+  static final int PING = 6;
+  private static final int ACKNOWLEDGED = 1;
   private static final int HEADERS = 1;
   private static final int SETTINGS = 4;
+  private static final int WINDOW_UPDATE = 8;
   private static final int CONTINUATION = 9;
   private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
@@ -34,7 +37,11 @@ final class RawHttp2 implements AutoCloseable {
   record Frame(int type, int stream, byte[] payload) {}
 
   RawHttp2(URI server) throws IOException {
-    socket = new Socket(server.getHost(), server.getPort());
+    this(new Socket(server.getHost(), server.getPort()));
+  }
+
+  RawHttp2(Socket socket) throws IOException {
+    this.socket = socket;
     socket.setSoTimeout(60_000);
     socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
     write(SETTINGS, 0, 0, new byte[0]);
@@ -78,6 +85,13 @@ final class RawHttp2 implements AutoCloseable {
     write(DATA, isLast ? END_STREAM : 0, stream, data);
   }
 
+  /** Lets the server send so many more bytes on the last stream. */
+  void grant(int bytes) throws IOException {
+    byte[] increment = ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array();
+    write(WINDOW_UPDATE, 0, 0, increment);
+    write(WINDOW_UPDATE, 0, stream, increment);
+  }
+
   static byte[] grpc(boolean isCompressed, byte[] message) {
     return ByteBuffer.allocate(5 + message.length)
         .put((byte) (isCompressed ? 1 : 0))
@@ -100,13 +114,21 @@ final class RawHttp2 implements AutoCloseable {
 
   /** Reads up to the next frame with data, or the next reset. */
   Frame next() throws IOException {
+    return next(DATA, RESET);
+  }
+
+  /** Reads up to the next frame of either type, and acknowledges pings. */
+  Frame next(int type, int otherType) throws IOException {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     while (true) {
       int lengthAndType = in.readInt();
       in.skipNBytes(1);
       Frame frame =
           new Frame(lengthAndType & 0xff, in.readInt(), in.readNBytes(lengthAndType >>> 8));
-      if (frame.type() == DATA || frame.type() == RESET) {
+      if (frame.type() == PING) {
+        write(PING, ACKNOWLEDGED, 0, frame.payload());
+      }
+      if (frame.type() == type || frame.type() == otherType) {
         return frame;
       }
     }

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.fair.LoopScheduler;
+import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CurrentRouting;
@@ -73,6 +74,7 @@ final class SimulatedGateway implements CurrentRouting {
         dispatcher,
         new LoopScheduler(dispatcher.timer()),
         new BufferBudget(2 << 20),
+        new SharedLimit("watches", 50_000),
         tenantId -> true,
         WATCH_TIMEOUT_MS,
         IDLE_TIMEOUT_MS,

@@ -17,10 +17,14 @@ import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.tls.TlsProviderChoice;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.common.GrpcStatus;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -96,8 +100,20 @@ public final class Callers {
       }
       Optional<X509Certificate> certificate = certificates.of(request.connection());
       return certificate.isPresent()
-          ? byCertificate(certificate.get(), request)
+          ? byCertificate(certificate.get(), request.remoteAddress())
           : Future.succeededFuture(anonymous(request));
+    } catch (QuorateException | EtcdException e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  /** Identifies the client of a new connection by its certificate; fails without a valid one. */
+  public Future<Principal> identify(HttpConnection connection) {
+    try {
+      X509Certificate certificate =
+          certificates.of(connection).orElseThrow(EtcdError.USER_EMPTY::exception);
+      return byCertificate(certificate, connection.remoteAddress())
+          .map(caller -> whileServed(caller).current());
     } catch (QuorateException | EtcdException e) {
       return Future.failedFuture(e);
     }
@@ -109,7 +125,8 @@ public final class Callers {
   public Optional<String> impliedTenant(HttpServerRequest request) {
     return certificates
         .of(request.connection())
-        .flatMap(certificate -> tenants.find(holder(certificate, request).tenantId()))
+        .flatMap(
+            certificate -> tenants.find(holder(certificate, request.remoteAddress()).tenantId()))
         .map(TenantRecord::getName)
         .or(() -> anonymousTenant);
   }
@@ -153,8 +170,8 @@ public final class Callers {
         .compose(caller -> caller.refresh().map(caller));
   }
 
-  private Future<Caller> byCertificate(X509Certificate certificate, HttpServerRequest request) {
-    ClientCertificates.Holder holder = holder(certificate, request);
+  private Future<Caller> byCertificate(X509Certificate certificate, SocketAddress client) {
+    ClientCertificates.Holder holder = holder(certificate, client);
     UserCache.User user = users.of(holder.tenantId(), holder.username());
     Caller caller =
         new Caller() {
@@ -178,17 +195,16 @@ public final class Callers {
     return user.refresh().map(caller);
   }
 
-  private ClientCertificates.Holder holder(X509Certificate certificate, HttpServerRequest request) {
-    return certificates.verify(certificate, holder -> audit(holder, certificate, request));
+  private ClientCertificates.Holder holder(X509Certificate certificate, SocketAddress client) {
+    return certificates.verify(certificate, holder -> audit(holder, certificate, client));
   }
 
   private void audit(
-      ClientCertificates.Holder holder, X509Certificate certificate, HttpServerRequest request) {
+      ClientCertificates.Holder holder, X509Certificate certificate, SocketAddress client) {
     String tenant = tenants.find(holder.tenantId()).map(TenantRecord::getName).orElse("");
     Actor actor =
         KeyEvents.actor(
-            verifier.principal(holder.tenantId(), tenant, holder.username(), List.of()),
-            request.remoteAddress());
+            verifier.principal(holder.tenantId(), tenant, holder.username(), List.of()), client);
     AuditEvent event =
         KeyEvents.of(actor, "certificate.use", "user/" + holder.username())
             .setResult("ok")
@@ -205,6 +221,11 @@ public final class Callers {
   }
 
   private Caller anonymous(HttpServerRequest request) {
+    if (anonymousTenant.isEmpty()
+        && TlsProviderChoice.missedCertificate(NettyChannels.of(request.connection()))) {
+      // The client can show its certificate only in a new handshake.
+      var unused = request.connection().shutdown();
+    }
     String name = anonymousTenant.orElseThrow(EtcdError.USER_EMPTY::exception);
     // A site's name can be made to resolve to loopback, and its pages could then read the
     // responses.

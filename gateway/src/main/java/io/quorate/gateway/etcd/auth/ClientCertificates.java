@@ -12,9 +12,11 @@ import io.quorate.proto.catalog.SharedCas;
 import io.quorate.proto.tls.ClientCa;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.grpc.common.GrpcStatus;
+import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.SignatureException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -79,9 +81,17 @@ final class ClientCertificates {
 
   private static Optional<X509Certificate> read(HttpConnection connection) {
     try {
-      return Optional.of((X509Certificate) connection.sslSession().getPeerCertificates()[0]);
+      // The JDK's parser returns one object for equal certificates, which makes lookups cheap.
+      byte[] der = connection.sslSession().getPeerCertificates()[0].getEncoded();
+      return Optional.of(
+          (X509Certificate)
+              CertificateFactory.getInstance("X.509")
+                  .generateCertificate(new ByteArrayInputStream(der)));
     } catch (SSLPeerUnverifiedException none) {
       return Optional.empty();
+    } catch (CertificateException e) {
+      throw EtcdException.own(
+          GrpcStatus.UNAUTHENTICATED, "invalid client certificate: " + e.getMessage());
     }
   }
 

@@ -32,6 +32,7 @@ final class AnonymousBudget {
 
   private final Supplier<PortGuard.Bounds> bounds;
   private final AtomicInteger open;
+  private final Runnable whenFull;
   private final EventLoop loop;
   private final long tickMs;
   private final Set<GuardedConnection> connections = new HashSet<>();
@@ -60,7 +61,15 @@ final class AnonymousBudget {
 
   private record Charge(long bytes, long sinceMs) {}
 
-  AnonymousBudget(Supplier<PortGuard.Bounds> bounds, AtomicInteger open, EventLoop loop) {
+  /**
+   * Creates an empty budget.
+   *
+   * @param open counts the connections of all event loops
+   * @param whenFull runs for each connection that is closed because of their limit
+   */
+  AnonymousBudget(
+      Supplier<PortGuard.Bounds> bounds, AtomicInteger open, Runnable whenFull, EventLoop loop) {
+    this.whenFull = whenFull;
     this.bounds = bounds;
     this.open = open;
     this.loop = loop;
@@ -84,7 +93,10 @@ final class AnonymousBudget {
     connections.add(connection);
     anonymous.add(connection);
     if (open.incrementAndGet() > bounds.get().connections()) {
-      evict(anonymous.iterator().next(), "connections");
+      whenFull.run();
+      GuardedConnection oldest = anonymous.iterator().next();
+      set(oldest, 0);
+      oldest.evict();
     }
     scheduleTick();
   }

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.quorate.proto.vertx.NettyChannels;
+import io.quorate.proto.vertx.StreamQueues;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
@@ -20,6 +21,7 @@ import io.vertx.core.http.HttpVersion;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
 
   /** The memory of a request, besides its head. */
   private static final int REQUEST_BYTES = 2 << 10;
+
+  /** A handshake that takes longer waits for its client, and must not hold up the others. */
+  private static final int HANDSHAKE_TURN_MS = 100;
 
   private static final int HEADER_BYTES = 48;
   private static final int MAX_DEFERRED_BYTES = 32 << 10;
@@ -52,20 +57,27 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   /** The request whose handler is running, until it is authenticated. */
   private @Nullable HttpServerRequest dispatched;
 
+  private @Nullable Runnable whenAdmitted;
   private boolean isAnonymous = true;
   private boolean isClosed;
   private int lastRead;
   private long chargedBytes;
   private long closingBytes;
 
-  private GuardedConnection(Channel channel, AnonymousBudget budget) {
+  private GuardedConnection(Channel channel, AnonymousBudget budget, Runnable whenAdmitted) {
+    this.whenAdmitted = whenAdmitted;
     this.channel = channel;
     this.budget = budget;
     this.requests = new Handshake(budget, () -> channel.pipeline().get(SslHandler.class) != null);
   }
 
-  /** Guards a channel as soon as it has an event loop. */
-  static void install(Channel accepted, Function<EventLoop, AnonymousBudget> budgets) {
+  /**
+   * Guards a channel as soon as it has an event loop.
+   *
+   * @param whenAdmitted runs once, when another connection may begin its handshake
+   */
+  static void install(
+      Channel accepted, Function<EventLoop, AnonymousBudget> budgets, Runnable whenAdmitted) {
     accepted
         .pipeline()
         .addFirst(
@@ -73,7 +85,8 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
               @Override
               protected void initChannel(Channel channel) {
                 GuardedConnection guard =
-                    new GuardedConnection(channel, budgets.apply(channel.eventLoop()));
+                    new GuardedConnection(
+                        channel, budgets.apply(channel.eventLoop()), whenAdmitted);
                 channel.attr(KEY).set(guard);
                 channel.pipeline().addFirst(guard);
                 guard.budget.add(guard);
@@ -112,6 +125,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
    * open.
    */
   boolean established(ChannelHandlerContext handler) {
+    admitNext();
     if (isClosed) {
       return false;
     }
@@ -132,6 +146,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   }
 
   void dispatch(HttpServerRequest request, Handler<HttpServerRequest> handler) {
+    StreamQueues.shrink(request);
     requests.dispatching();
     dispatched = request;
     try {
@@ -166,14 +181,19 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
       whenReleased.run();
       return;
     }
-    if (isAnonymous) {
-      isAnonymous = false;
-      budget.authenticated(this);
-    }
+    identified();
     requests.authenticated(request, whenReleased);
   }
 
-  /** Whether the connection has had no authenticated request. */
+  /** Notes that the client is known, for example by its certificate, so that it is not evicted. */
+  public void identified() {
+    if (isAnonymous && !isClosed) {
+      isAnonymous = false;
+      budget.authenticated(this);
+    }
+  }
+
+  /** Whether the connection has had no authenticated request, and is not identified otherwise. */
   public boolean isAnonymous() {
     return isAnonymous;
   }
@@ -197,6 +217,25 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
       streams.reset(request.streamId());
     } else {
       close();
+    }
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    if (channel.pipeline().get(SslHandler.class) == null) {
+      admitNext();
+    } else {
+      var unused =
+          context.executor().schedule(this::admitNext, HANDSHAKE_TURN_MS, TimeUnit.MILLISECONDS);
+    }
+    context.fireChannelActive();
+  }
+
+  private void admitNext() {
+    Runnable next = whenAdmitted;
+    whenAdmitted = null;
+    if (next != null) {
+      next.run();
     }
   }
 
@@ -297,6 +336,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   private void closing() {
     isClosed = true;
     budget.remove(this);
+    admitNext();
     while (!deferred.isEmpty()) {
       deferred.remove().release();
     }

@@ -30,7 +30,7 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
   private final AnonymousBudget budget;
   private final ChannelHandlerContext context;
   private final Http2ConnectionHandler http2;
-  private final Map<Integer, Tracked> streams = new HashMap<>();
+  private final Map<Integer, Tracked> streams = new HashMap<>(2);
   private final long openedMs;
   private long received;
   private long upgradeBody;

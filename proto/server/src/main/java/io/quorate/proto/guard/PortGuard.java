@@ -14,10 +14,18 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Guards ports that share a connection limit and a budget for unauthenticated callers. A request
@@ -25,7 +33,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Thread-safe.
  */
 public final class PortGuard {
+  private static final Logger log = LoggerFactory.getLogger(PortGuard.class);
   private static final String ACCEPTOR = "guard";
+  private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** So many of the JDK's handshakes take a quarter of a second in a JVM that has just started. */
+  private static final int HANDSHAKES_PER_LOOP = 16;
+
+  /** At the limit, new clients must still get the chance to replace unauthenticated ones. */
+  private static final int LEAST_WAITING = 256;
 
   /**
    * The limits of the ports.
@@ -68,8 +84,55 @@ public final class PortGuard {
   private final AtomicInteger open = new AtomicInteger();
   private final Map<EventLoop, AnonymousBudget> budgets = new ConcurrentHashMap<>();
 
+  private final AcceptQueue<Accepted> queue =
+      new AcceptQueue<>(
+          () -> HANDSHAKES_PER_LOOP * Math.max(1, budgets.size()),
+          () -> Math.max(LEAST_WAITING, bounds.connections() - open.get()),
+          System::nanoTime);
+  private final AtomicLong rejected = new AtomicLong();
+  private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+  private final Supplier<String> remedy;
+
+  /** Creates the guard of ports with a fixed limit. */
   public PortGuard(Bounds bounds) {
+    this(bounds, () -> "reuse connections");
+  }
+
+  /**
+   * Creates a guard.
+   *
+   * @param remedy tells operators what to do when the connections have reached their limit
+   */
+  public PortGuard(Bounds bounds, Supplier<String> remedy) {
     this.bounds = bounds;
+    this.remedy = remedy;
+  }
+
+  /** The number of accepted connections that wait for their handshake to begin. */
+  public int waiting() {
+    return queue.waiting();
+  }
+
+  /** Counts the connections that were closed because they did not fit, or had waited too long. */
+  public long rejected() {
+    return rejected.get();
+  }
+
+  private void countRejection() {
+    long count = rejected.incrementAndGet();
+    long nowNanos = System.nanoTime();
+    long dueNanos = nextWarningNanos.get();
+    if (nowNanos - dueNanos >= 0
+        && nextWarningNanos.compareAndSet(dueNanos, nowNanos + WARN_EVERY_NANOS)) {
+      log.warn(
+          "rejecting new connections: {} open={} limit={} rejected={}",
+          open.get() + waiting() >= bounds.connections()
+              ? "the limit is reached; " + remedy.get()
+              : "they arrive faster than their handshakes finish",
+          Math.min(open.get(), bounds.connections()),
+          bounds.connections(),
+          count);
+    }
   }
 
   /** Applies other bounds. A lower limit closes no authenticated connection. */
@@ -121,7 +184,7 @@ public final class PortGuard {
     Channel channel = NettyChannels.of(connection);
     if (!channel.hasAttr(GuardedConnection.KEY)) {
       // It was accepted in the moment before the listening channel was guarded.
-      GuardedConnection.install(channel, this::budget);
+      GuardedConnection.install(channel, this::budget, () -> {});
     }
     return channel
         .attr(GuardedConnection.KEY)
@@ -130,7 +193,8 @@ public final class PortGuard {
   }
 
   private AnonymousBudget budget(EventLoop loop) {
-    return budgets.computeIfAbsent(loop, first -> new AnonymousBudget(() -> bounds, open, first));
+    return budgets.computeIfAbsent(
+        loop, first -> new AnonymousBudget(() -> bounds, open, this::countRejection, first));
   }
 
   /**
@@ -145,10 +209,63 @@ public final class PortGuard {
               new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelRead(ChannelHandlerContext context, Object accepted) {
-                  GuardedConnection.install((Channel) accepted, PortGuard.this::budget);
-                  context.fireChannelRead(accepted);
+                  queue.add(
+                      new Accepted(context, (Channel) accepted),
+                      TimeUnit.MILLISECONDS.toNanos(bounds.headTimeoutMs()));
+                }
+
+                @Override
+                public void channelInactive(ChannelHandlerContext context) {
+                  queue.rejectIf(waiting -> waiting.acceptor == context);
+                  context.fireChannelInactive();
                 }
               });
+    }
+  }
+
+  /** A connection that is not yet registered with an event loop. */
+  private final class Accepted implements AcceptQueue.Accepted {
+    private final ChannelHandlerContext acceptor;
+    private final Channel channel;
+
+    Accepted(ChannelHandlerContext acceptor, Channel channel) {
+      this.acceptor = acceptor;
+      this.channel = channel;
+    }
+
+    /** The port counts too, so that operators behind a crowd's load balancer don't wait for it. */
+    @Override
+    public Object source() {
+      return channel.remoteAddress() instanceof InetSocketAddress client
+          ? List.of(acceptor, client.getAddress())
+          : acceptor;
+    }
+
+    @Override
+    public void start() {
+      try {
+        acceptor.executor().execute(this::register);
+      } catch (RejectedExecutionException stopped) {
+        reject();
+      }
+    }
+
+    private void register() {
+      if (acceptor.channel().isOpen()) {
+        GuardedConnection.install(channel, PortGuard.this::budget, queue::finished);
+        acceptor.fireChannelRead(channel);
+      } else {
+        reject();
+        queue.finished();
+      }
+    }
+
+    @Override
+    public void reject() {
+      channel.unsafe().closeForcibly();
+      if (acceptor.channel().isOpen()) {
+        countRejection();
+      }
     }
   }
 }

@@ -6,11 +6,13 @@ import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keepalive of a server's HTTP/2 connections: pings those with open streams, so that neither an
  * idle timeout nor a proxy closes a stream on which both sides are silent. A connection without
- * streams is left to the idle timeout, and one that acknowledges no pings is closed.
+ * streams is left to the idle timeout unless it is wanted, and one that acknowledges no pings is
+ * closed.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -24,19 +26,27 @@ public final class ConnectionKeepAlive {
 
   private final HttpConnection connection;
   private final Http2ConnectionHandler http2;
+  private final BooleanSupplier isWanted;
   private int unacknowledged;
 
-  private ConnectionKeepAlive(HttpConnection connection, Http2ConnectionHandler http2) {
+  private ConnectionKeepAlive(
+      HttpConnection connection, Http2ConnectionHandler http2, BooleanSupplier isWanted) {
+    this.isWanted = isWanted;
     this.connection = connection;
     this.http2 = http2;
   }
 
-  /** Installs the keepalive from a server's connection handler. Ignores HTTP/1 connections. */
-  public static void install(HttpConnection connection, long idleTimeoutMs) {
+  /**
+   * Installs the keepalive from a server's connection handler. Ignores HTTP/1 connections.
+   *
+   * @param isWanted whether the connection stays open without streams
+   */
+  public static void install(
+      HttpConnection connection, long idleTimeoutMs, BooleanSupplier isWanted) {
     Http2ConnectionHandler http2 = NettyChannels.http2(connection);
     if (http2 != null) {
       ChannelHandlerContext context = NettyChannels.handlerContext(connection);
-      ConnectionKeepAlive keepAlive = new ConnectionKeepAlive(connection, http2);
+      ConnectionKeepAlive keepAlive = new ConnectionKeepAlive(connection, http2, isWanted);
       long intervalMs = Math.max(1, idleTimeoutMs / (MAX_UNACKNOWLEDGED + 1));
       var pings =
           context
@@ -48,7 +58,7 @@ public final class ConnectionKeepAlive {
   }
 
   private void ping() {
-    if (http2.connection().numActiveStreams() == 0) {
+    if (http2.connection().numActiveStreams() == 0 && !isWanted.getAsBoolean()) {
       unacknowledged = 0;
     } else if (unacknowledged >= MAX_UNACKNOWLEDGED) {
       connection.close();

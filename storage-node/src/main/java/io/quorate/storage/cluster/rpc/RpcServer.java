@@ -191,7 +191,7 @@ public final class RpcServer {
               http,
               connection -> {
                 SharedFlush.install(connection);
-                ConnectionKeepAlive.install(connection, KEEP_ALIVE_MS);
+                ConnectionKeepAlive.install(connection, KEEP_ALIVE_MS, () -> false);
                 joinWithoutCopies(connection);
                 clientLimits.accept(connection);
               },

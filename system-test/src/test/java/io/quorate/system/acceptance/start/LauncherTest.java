@@ -40,8 +40,11 @@ final class LauncherTest {
     "node, 16g, 2, -Xms2g, 2048, 2048",
     "node, 16g, 2, -Xms128m -Xmx1g, 128, 1024",
     "node, 2g, 2, -XX:MaxRAMPercentage=75, 1536, 1536",
-    "gateway, 16g, 1, '', 24, 256",
-    "gateway, 16g, 8, '', 24, 1024",
+    "gateway, 2g, 2, '', 24, 512",
+    "gateway, 4g, 2, '', 24, 672",
+    "gateway, 16g, 1, '', 24, 768",
+    "gateway, 16g, 8, '', 24, 1536",
+    "gateway, 512g, 8, '', 24, 5120",
     "gateway, 1g, 64, '', 24, 512",
     "gateway, 1g, 64, -Xmx768m, 768, 768"
   })
@@ -70,7 +73,7 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"node, 16g, 5", "node, 512m, 3", "gateway, 16g, 3"})
+  @CsvSource({"node, 16g, 5", "node, 512m, 3", "gateway, 16g, 11"})
   void theRatioOfTheGenerationsLetsTheYoungOneReachItsFullSize(
       String server, String memory, String ratio) throws Exception {
     assertThat(flags(server, "-XX:ActiveProcessorCount=2 -XX:MaxRAM=" + memory, Map.of()))
