@@ -16,6 +16,8 @@ import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.quota.DelayingAdmission;
 import io.quorate.gateway.quota.DelayingAdmission.Priority;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.XxHash64;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -117,6 +119,15 @@ final class CallAdmission {
     if (endpoint.kind() == RouteClass.WATCH
         && (EtcdError.INVALID_TOKEN.matches(failure) || EtcdError.USER_EMPTY.matches(failure))) {
       WatchStream.rejectAll(transport, failure);
+    } else if (endpoint.shape() == Endpoint.Shape.EXCHANGE
+        && failure instanceof QuorateException full
+        && full.code() == ErrorCode.TOO_MANY_REQUESTS) {
+      // Clients open the stream again after this status, whatever its text.
+      transport
+          .responses()
+          .fail(
+              EtcdException.own(
+                  GrpcStatus.UNAVAILABLE, EtcdError.of(full).text() + ": " + full.detail()));
     } else {
       transport.responses().fail(failure);
     }

@@ -25,7 +25,8 @@ final class HeaderTables {
     if (call.streamId() == 1
         && !call.headers().contains("token")
         && !call.headers().contains(HttpHeaders.AUTHORIZATION)
-        && String.valueOf(call.getHeader(HttpHeaders.USER_AGENT)).contains("grpc-go/")) {
+        && String.valueOf(call.getHeader(HttpHeaders.USER_AGENT)).contains("grpc-go/")
+        && !isProxied(call)) {
       // Vert.x's own method would add a setting that servers must not send.
       ChannelHandlerContext http2 = NettyChannels.handlerContext(call.connection());
       var unused =
@@ -34,5 +35,13 @@ final class HeaderTables {
               .writeSettings(
                   http2, new Http2Settings().headerTableSize(SMALL_BYTES), http2.newPromise());
     }
+  }
+
+  /**
+   * A proxy forwards its client's user agent. nginx names no client, but turns its own table off.
+   */
+  private static boolean isProxied(HttpServerRequest call) {
+    return call.headers().contains("x-forwarded-for")
+        || call.connection().remoteSettings().getHeaderTableSize() == 0;
   }
 }

@@ -173,6 +173,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     return switch (error.status()) {
       case PERMISSION_DENIED -> "rpc error: code = PermissionDenied desc = " + error.text();
       case UNAUTHENTICATED -> "rpc error: code = Unauthenticated desc = " + error.text();
+      case RESOURCE_EXHAUSTED -> error.text() + ": " + Problems.errorOf(failure).detail();
       default ->
           EtcdError.USER_EMPTY.matches(error)
               ? "rpc error: code = InvalidArgument desc = " + error.text()

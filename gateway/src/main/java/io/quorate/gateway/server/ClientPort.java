@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class ClientPort {
   private static final Logger log = LoggerFactory.getLogger(ClientPort.class);
 
-  /** How long the requests in flight of a connection may take after its turn. */
+  /** How long the requests in flight of a connection may take after the drain. */
   private static final int SHUTDOWN_SECONDS = 10;
 
   /** What differs between the native API and etcd's. */
@@ -108,17 +108,25 @@ final class ClientPort {
     if (isListening) {
       var unused = NettyChannels.listening(server).close();
     }
-    return GradualDrain.run(timer, connections, durationMs, this::release)
+    // Long polls and waits for locks end only after the last connection's turn.
+    long endNanos =
+        timer.nanoTime()
+            + TimeUnit.MILLISECONDS.toNanos(durationMs)
+            + TimeUnit.SECONDS.toNanos(SHUTDOWN_SECONDS);
+    return GradualDrain.run(timer, connections, durationMs, leaving -> release(leaving, endNanos))
         // These were in their handshakes when the drain began.
-        .onSuccess(all -> release(new HashSet<>(connections)));
+        .onSuccess(all -> release(new HashSet<>(connections), endNanos));
   }
 
-  private void release(Set<HttpConnection> leaving) {
+  private void release(Set<HttpConnection> leaving, long endNanos) {
     for (HttpConnection connection : leaving) {
       if (connections.remove(connection)) {
         announcements.add(
             api.announceShutdown(connection)
-                .onSuccess(quiet -> connection.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS)));
+                .onSuccess(
+                    quiet ->
+                        connection.shutdown(
+                            Math.max(0, endNanos - timer.nanoTime()), TimeUnit.NANOSECONDS)));
       }
     }
     api.endStreams(leaving);

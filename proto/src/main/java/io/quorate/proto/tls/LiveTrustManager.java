@@ -1,5 +1,6 @@
 package io.quorate.proto.tls;
 
+import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -9,7 +10,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies each certificate against the current CAs. Thread-safe if the supplier is. */
-final class LiveTrustManager extends X509ExtendedTrustManager {
+final class LiveTrustManager extends X509ExtendedTrustManager
+    implements ResumableX509ExtendedTrustManager {
   private final Supplier<X509ExtendedTrustManager> present;
   private final @Nullable RejectedServers rejections;
 
@@ -27,6 +29,17 @@ final class LiveTrustManager extends X509ExtendedTrustManager {
       throws CertificateException {
     present.get().checkClientTrusted(chain, authType, engine);
   }
+
+  /** A ticket can outlast the certificate that it was issued for. */
+  @Override
+  public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine)
+      throws CertificateException {
+    present.get().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+  }
+
+  /** A client resumes only with the server that it has verified. */
+  @Override
+  public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine) {}
 
   /** Also verifies the hostname, if the engine is configured to. */
   @Override

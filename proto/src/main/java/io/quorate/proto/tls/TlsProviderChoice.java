@@ -27,8 +27,12 @@ import org.slf4j.LoggerFactory;
 public final class TlsProviderChoice {
   private static final Logger log = LoggerFactory.getLogger(TlsProviderChoice.class);
   private static final AttributeKey<Runnable> FALL_BACK = AttributeKey.valueOf("quorate.tls");
+  private static final AttributeKey<Runnable> CONFIRM = AttributeKey.valueOf("quorate.tls.key");
   private static final int MAX_PEERS = 4_096;
-  private static final long SUSPECTED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Anybody can cause a suspicion, so it must cost the other clients of an address little. */
+  private static final int SUSPECTED_HANDSHAKES = 4;
+
   private static final long CONFIRMED_NANOS = TimeUnit.DAYS.toNanos(1);
 
   /** The errors of a peer that has no certificate for the algorithms that were offered. */
@@ -37,8 +41,14 @@ public final class TlsProviderChoice {
           "HANDSHAKE_FAILURE|ALERT_INTERNAL_ERROR|PEER_DID_NOT_RETURN_A_CERTIFICATE|SIGNATURE_(ALGORITHMS|TYPE)|"
               + "WRONG_CURVE|[Aa]lgorithm constraints");
 
-  /** Until when each address needs the JDK. The least recently used is first. Guarded by this. */
-  private final Map<String, Long> jdkUntilNanos = new LinkedHashMap<>(16, 0.75f, true);
+  /** An address gets the JDK for so many handshakes, and until that time. */
+  private static final class Peer {
+    int handshakes;
+    long untilNanos = System.nanoTime();
+  }
+
+  /** The least recently used is first. Guarded by this. */
+  private final Map<String, Peer> peers = new LinkedHashMap<>(16, 0.75f, true);
 
   TlsProviderChoice() {}
 
@@ -67,16 +77,30 @@ public final class TlsProviderChoice {
    * whether it may have left one out because of BoringSSL. Its next connection then uses the JDK.
    */
   public static boolean missedCertificate(Channel channel) {
-    Runnable fallBack = channel.hasAttr(FALL_BACK) ? channel.attr(FALL_BACK).getAndSet(null) : null;
-    if (fallBack != null) {
-      fallBack.run();
-    }
-    return fallBack != null;
+    return runOnce(channel, FALL_BACK);
   }
 
+  /** Reports that an optional certificate, which the handshake has not verified, is valid. */
+  public static void verifiedCertificate(Channel channel) {
+    var unused = runOnce(channel, CONFIRM);
+  }
+
+  private static boolean runOnce(Channel channel, AttributeKey<Runnable> key) {
+    Runnable task = channel.hasAttr(key) ? channel.attr(key).getAndSet(null) : null;
+    if (task != null) {
+      task.run();
+    }
+    return task != null;
+  }
+
+  /** Decides for one handshake. */
   synchronized boolean needsJdk(String host) {
-    Long untilNanos = jdkUntilNanos.get(host);
-    return untilNanos != null && System.nanoTime() - untilNanos < 0;
+    Peer peer = peers.get(host);
+    if (peer != null && peer.handshakes > 0) {
+      peer.handshakes--;
+      return true;
+    }
+    return peer != null && System.nanoTime() - peer.untilNanos < 0;
   }
 
   /** Learns from the outcome of a handshake. */
@@ -89,18 +113,22 @@ public final class TlsProviderChoice {
                   if (ended.isSuccess()) {
                     succeeded(handshake, host, isBoringSsl);
                   } else if (isBoringSsl && isUnsupported(ended.cause())) {
-                    useJdk(host, SUSPECTED_NANOS);
+                    suspect(host);
                   }
                 });
   }
 
   private void succeeded(SslHandler handshake, String host, boolean isBoringSsl) {
     Certificate shown = peerCertificate(handshake);
+    Channel channel = handshake.handshakeFuture().getNow();
     if (shown == null && isBoringSsl) {
-      Channel channel = handshake.handshakeFuture().getNow();
-      channel.attr(FALL_BACK).set(() -> useJdk(host, SUSPECTED_NANOS));
+      channel.attr(FALL_BACK).set(() -> suspect(host));
     } else if (shown != null && !isBoringSsl && !suitsBoringSsl(shown)) {
-      useJdk(host, CONFIRMED_NANOS);
+      if (handshake.engine().getWantClientAuth()) {
+        channel.attr(CONFIRM).set(() -> confirm(host));
+      } else {
+        confirm(host);
+      }
     }
   }
 
@@ -118,10 +146,26 @@ public final class TlsProviderChoice {
             || isUnsupported(failure.getCause()));
   }
 
-  private synchronized void useJdk(String host, long forNanos) {
-    jdkUntilNanos.put(host, System.nanoTime() + forNanos);
-    if (jdkUntilNanos.size() > MAX_PEERS) {
-      jdkUntilNanos.remove(jdkUntilNanos.keySet().iterator().next());
+  private synchronized void suspect(String host) {
+    peer(host).handshakes = SUSPECTED_HANDSHAKES;
+  }
+
+  private synchronized void confirm(String host) {
+    Peer peer = peer(host);
+    long nowNanos = System.nanoTime();
+    if (nowNanos - peer.untilNanos >= 0) {
+      log.warn(
+          "using the JDK's slower TLS for an address whose certificate has no RSA, P-256 or P-384 key address={}",
+          host);
     }
+    peer.untilNanos = nowNanos + CONFIRMED_NANOS;
+  }
+
+  private Peer peer(String host) {
+    Peer peer = peers.computeIfAbsent(host, first -> new Peer());
+    if (peers.size() > MAX_PEERS) {
+      peers.remove(peers.keySet().iterator().next());
+    }
+    return peer;
   }
 }

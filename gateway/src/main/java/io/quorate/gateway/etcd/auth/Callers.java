@@ -100,7 +100,7 @@ public final class Callers {
       }
       Optional<X509Certificate> certificate = certificates.of(request.connection());
       return certificate.isPresent()
-          ? byCertificate(certificate.get(), request.remoteAddress())
+          ? byCertificate(certificate.get(), request.connection(), request.remoteAddress())
           : Future.succeededFuture(anonymous(request));
     } catch (QuorateException | EtcdException e) {
       return Future.failedFuture(e);
@@ -112,7 +112,7 @@ public final class Callers {
     try {
       X509Certificate certificate =
           certificates.of(connection).orElseThrow(EtcdError.USER_EMPTY::exception);
-      return byCertificate(certificate, connection.remoteAddress())
+      return byCertificate(certificate, connection, connection.remoteAddress())
           .map(caller -> whileServed(caller).current());
     } catch (QuorateException | EtcdException e) {
       return Future.failedFuture(e);
@@ -123,6 +123,7 @@ public final class Callers {
    * The tenant of a user name without one: that of the connection's certificate, or the open one.
    */
   public Optional<String> impliedTenant(HttpServerRequest request) {
+    missCertificate(request.connection());
     return certificates
         .of(request.connection())
         .flatMap(
@@ -170,8 +171,10 @@ public final class Callers {
         .compose(caller -> caller.refresh().map(caller));
   }
 
-  private Future<Caller> byCertificate(X509Certificate certificate, SocketAddress client) {
+  private Future<Caller> byCertificate(
+      X509Certificate certificate, HttpConnection connection, SocketAddress client) {
     ClientCertificates.Holder holder = holder(certificate, client);
+    TlsProviderChoice.verifiedCertificate(NettyChannels.of(connection));
     UserCache.User user = users.of(holder.tenantId(), holder.username());
     Caller caller =
         new Caller() {
@@ -220,12 +223,16 @@ public final class Callers {
                     failure.getMessage()));
   }
 
-  private Caller anonymous(HttpServerRequest request) {
+  /** A client can show a certificate that it has left out only in a new handshake. */
+  private void missCertificate(HttpConnection connection) {
     if (anonymousTenant.isEmpty()
-        && TlsProviderChoice.missedCertificate(NettyChannels.of(request.connection()))) {
-      // The client can show its certificate only in a new handshake.
-      var unused = request.connection().shutdown();
+        && TlsProviderChoice.missedCertificate(NettyChannels.of(connection))) {
+      var unused = connection.shutdown();
     }
+  }
+
+  private Caller anonymous(HttpServerRequest request) {
+    missCertificate(request.connection());
     String name = anonymousTenant.orElseThrow(EtcdError.USER_EMPTY::exception);
     // A site's name can be made to resolve to loopback, and its pages could then read the
     // responses.

@@ -35,8 +35,11 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   /** The memory of a request, besides its head. */
   private static final int REQUEST_BYTES = 2 << 10;
 
-  /** A handshake that takes longer waits for its client, and must not hold up the others. */
-  private static final int HANDSHAKE_TURN_MS = 100;
+  /**
+   * A handshake that takes longer on an event loop with time for its timers waits for its client,
+   * and must not hold up the others.
+   */
+  private static final int HANDSHAKE_TURN_MS = 5;
 
   private static final int HEADER_BYTES = 48;
   private static final int MAX_DEFERRED_BYTES = 32 << 10;
@@ -74,7 +77,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   /**
    * Guards a channel as soon as it has an event loop.
    *
-   * @param whenAdmitted runs once, when another connection may begin its handshake
+   * @param whenAdmitted runs when another connection may begin its handshake
    */
   static void install(
       Channel accepted, Function<EventLoop, AnonymousBudget> budgets, Runnable whenAdmitted) {

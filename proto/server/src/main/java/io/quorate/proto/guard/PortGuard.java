@@ -15,12 +15,14 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class PortGuard {
   private static final Logger log = LoggerFactory.getLogger(PortGuard.class);
   private static final String ACCEPTOR = "guard";
+  private static final int IPV6_NETWORK_BYTES = 8;
   private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** So many of the JDK's handshakes take a quarter of a second in a JVM that has just started. */
@@ -227,6 +230,7 @@ public final class PortGuard {
   private final class Accepted implements AcceptQueue.Accepted {
     private final ChannelHandlerContext acceptor;
     private final Channel channel;
+    private final AtomicBoolean isFinished = new AtomicBoolean();
 
     Accepted(ChannelHandlerContext acceptor, Channel channel) {
       this.acceptor = acceptor;
@@ -237,8 +241,13 @@ public final class PortGuard {
     @Override
     public Object source() {
       return channel.remoteAddress() instanceof InetSocketAddress client
-          ? List.of(acceptor, client.getAddress())
+          ? List.of(acceptor, network(client.getAddress().getAddress()))
           : acceptor;
+    }
+
+    /** One machine can have all addresses of an IPv6 network. */
+    private static ByteBuffer network(byte[] address) {
+      return ByteBuffer.wrap(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES));
     }
 
     @Override
@@ -252,10 +261,24 @@ public final class PortGuard {
 
     private void register() {
       if (acceptor.channel().isOpen()) {
-        GuardedConnection.install(channel, PortGuard.this::budget, queue::finished);
+        GuardedConnection.install(channel, PortGuard.this::budget, this::finish);
         acceptor.fireChannelRead(channel);
+        var unused = acceptor.executor().schedule(this::checkRegistered, 1, TimeUnit.SECONDS);
       } else {
         reject();
+        finish();
+      }
+    }
+
+    /** Netty closes a channel that it can't register without telling any of its handlers. */
+    private void checkRegistered() {
+      if (!channel.isOpen()) {
+        finish();
+      }
+    }
+
+    private void finish() {
+      if (!isFinished.getAndSet(true)) {
         queue.finished();
       }
     }
