@@ -946,6 +946,11 @@
                     <!-- JRaft's generated classes fail on it. -->
                     <exclude>com.google.protobuf:protobuf-java:[4,)</exclude>
                   </excludes>
+                  <includes>
+                    <!-- BoringSSL's binding has version numbers of its own. -->
+                    <include>io.netty:netty-tcnative-classes</include>
+                    <include>io.netty:netty-tcnative-boringssl-static</include>
+                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>
