@@ -17,7 +17,7 @@ public final class FleetOptions {
     IDLE("Idle"),
     KUBERNETES("Beside three real planes"),
     NODE("Kill of the leader"),
-    GATEWAY("Kill of the gateway, or of all members"),
+    GATEWAY("Kill of a gateway, or of all members"),
     LIST("Beside long lists"),
     RESTART("Planned restart of one server");
 
@@ -73,6 +73,13 @@ public final class FleetOptions {
   List<Part> parts = List.copyOf(EnumSet.complementOf(EnumSet.of(Part.KUBERNETES)));
 
   @Option(
+      names = "--gateways",
+      paramLabel = "N",
+      description =
+          "Whether 1 or 2 gateways share the planes. With 1, its kill is a total outage (${DEFAULT-VALUE}).")
+  int gateways = 2;
+
+  @Option(
       names = "--seconds",
       paramLabel = "N",
       description = "The length of the warm-up, and of the parts idle and list (${DEFAULT-VALUE}).")
@@ -117,6 +124,9 @@ public final class FleetOptions {
     if (Collections.min(sizes) < 1 || seconds < 1 || patienceSeconds < 1 || listMegabytes < 1) {
       throw new IllegalArgumentException(
           "--planes, --seconds, --patience and --list-mb must be at least 1");
+    }
+    if (gateways != 1 && gateways != 2) {
+      throw new IllegalArgumentException("--gateways must be 1 or 2");
     }
     if (connections < 5 * Planes.WATCHES) {
       throw new IllegalArgumentException("--connections must be at least " + 5 * Planes.WATCHES);

@@ -9,6 +9,7 @@ import io.quorate.system.bench.fleet.FleetResults.Outcome;
 import io.quorate.system.harness.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -78,12 +79,14 @@ record FleetParts(
     CpuMeter meter = new CpuMeter(store.pids());
     String remark = period.run();
     store.checkAlive();
-    Map<String, Long> micros = meter.usedMicros();
+    Map<String, Long> micros = new HashMap<>(meter.usedMicros());
     double elapsedMicros = 1e6 * secondsSince(start);
     String cores =
         cell("%.2f", micros.values().stream().mapToLong(Long::longValue).sum() / elapsedMicros);
     if (micros.containsKey("gateway")) {
-      cores += cell(" (%.2f)", micros.get("gateway") / elapsedMicros);
+      micros.keySet().removeIf(process -> !process.startsWith("gateway"));
+      long ofGateways = micros.values().stream().mapToLong(Long::longValue).sum();
+      cores += cell(" (%.2f)", ofGateways / elapsedMicros);
     }
     Outcome outcome = new Outcome(FleetResults.NONE, cores, residentMib(), remark);
     results.add(measured, outcome, planes.takeTally());

@@ -17,12 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Three nodes and a gateway with the default settings. Each plane is a tenant with its own
- * authority. A second gateway runs only for the parts that need it.
+ * Three nodes and their gateways with the default settings. Each plane is a tenant with its own
+ * authority.
  */
 final class FleetQuorate implements FleetStore {
   /** Below the ephemeral ports, so that no client takes one while its gateway is down. */
@@ -31,6 +32,12 @@ final class FleetQuorate implements FleetStore {
   private final DevCluster cluster;
   private final List<ServerProcess> expected = new ArrayList<>();
   private String leader = "";
+
+  /** The gateway that shares the planes with the first one. */
+  private Optional<ServerProcess> partner = Optional.empty();
+
+  /** A gateway that has at least as many connections as the other. */
+  private ServerProcess fullest;
 
   FleetQuorate() throws IOException, InterruptedException {
     int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
@@ -41,6 +48,12 @@ final class FleetQuorate implements FleetStore {
             data -> {},
             List.of("--etcd", Integer.toString(FIRST_PORT)));
     expected.addAll(cluster.processes());
+    fullest = cluster.gateway();
+  }
+
+  /** Starts a second gateway for the planes. */
+  void addGateway() throws IOException, InterruptedException {
+    partner = Optional.of(startSecondGateway());
   }
 
   @Override
@@ -126,19 +139,22 @@ final class FleetQuorate implements FleetStore {
   public void crash() throws IOException, InterruptedException {
     kill(cluster.gateway());
     restart(cluster.gateway());
+    fullest = partner.orElse(fullest);
   }
 
-  /** As in the last step of a rolling restart, all connections must move to a new gateway. */
+  /** As in the last step of a rolling restart, the other gateway must take all connections. */
   @Override
   public long prepareStop() throws IOException, InterruptedException {
-    startSecondGateway();
-    expected.remove(cluster.gateway());
-    return cluster.gateway().pid();
+    if (partner.isEmpty()) {
+      addGateway();
+    }
+    expected.remove(fullest);
+    return fullest.pid();
   }
 
   @Override
   public void startStopped() throws IOException {
-    restart(cluster.gateway());
+    restart(fullest);
   }
 
   @Override

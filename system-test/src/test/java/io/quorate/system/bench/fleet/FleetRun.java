@@ -87,6 +87,9 @@ public final class FleetRun {
           measureMemory(quorate);
         }
         if (!cases.isEmpty()) {
+          if (options.gateways == 2 && store instanceof FleetQuorate quorate) {
+            quorate.addGateway();
+          }
           measureParts(store);
         }
       }
