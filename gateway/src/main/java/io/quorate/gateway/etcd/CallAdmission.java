@@ -107,8 +107,8 @@ final class CallAdmission {
       reject(transport, endpoint, caller.cause());
     } else if (!transport.responses().isOver()) {
       try {
-        receive(
-            endpoint, call(transport, caller.result(), endpoint.shape() != Endpoint.Shape.UNARY));
+        EtcdCall call = call(transport, caller.result(), endpoint.shape() != Endpoint.Shape.UNARY);
+        receive(endpoint, call, Callers.usesSharedCa(caller.result()));
       } catch (RuntimeException e) {
         reject(transport, endpoint, e);
       }
@@ -144,7 +144,8 @@ final class CallAdmission {
     return new EtcdCall(transport, callers.whileServed(caller), tenantId, clusterId, plane);
   }
 
-  private <Q extends Message> void receive(Endpoint<Q> endpoint, EtcdCall call) {
+  private <Q extends Message> void receive(
+      Endpoint<Q> endpoint, EtcdCall call, boolean usesSharedCa) {
     CallTransport transport = call.transport();
     int tenantId = call.tenantId();
     meter(endpoint, call, Priority.NORMAL);
@@ -172,7 +173,14 @@ final class CallAdmission {
         plane.loop(),
         endpoint.prototype(),
         message ->
-            admit(endpoint, call, message).compose(admitted -> handler.apply(message).mapEmpty()),
+            admit(endpoint, call, message)
+                .compose(
+                    admitted -> {
+                      if (usesSharedCa) {
+                        SharedCaOwners.check(call.principal(), endpoint.kind(), message);
+                      }
+                      return handler.apply(message).mapEmpty();
+                    }),
         () -> {
           if (handler instanceof Endpoint.Ending ending) {
             ending.requestsEnded();

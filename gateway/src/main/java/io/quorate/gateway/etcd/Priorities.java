@@ -33,9 +33,13 @@ final class Priorities {
     } else if (request.getSerializedSize() > SMALL_BYTES || !hasSingleKeysOnly(request)) {
       return Priority.NORMAL;
     }
-    return request instanceof RangeRequest get && get.getKey().endsWith(HEALTH)
-        ? Priority.URGENT
-        : Priority.SMALL;
+    return isHealthCheck(request) ? Priority.URGENT : Priority.SMALL;
+  }
+
+  static boolean isHealthCheck(Message request) {
+    return request instanceof RangeRequest get
+        && get.getRangeEnd().isEmpty()
+        && get.getKey().endsWith(HEALTH);
   }
 
   private static boolean hasSingleKeysOnly(Message request) {

@@ -10,6 +10,7 @@ import io.quorate.etcd.v3.EmptyRequest;
 import io.quorate.etcd.v3.HeaderResponse;
 import io.quorate.etcd.v3.KeyPermission;
 import io.quorate.etcd.v3.NameRequest;
+import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.RoleGetResponse;
 import io.quorate.etcd.v3.RoleGrantPermissionRequest;
 import io.quorate.etcd.v3.RoleRequest;
@@ -60,6 +61,16 @@ record KamajiDriver(EtcdClient root) {
       change("UserDelete", NameRequest.newBuilder().setName(plane));
     }
     return deleted;
+  }
+
+  /** Copies a plane's keys to another data store. Kamaji switches to it unless this throws. */
+  void migrate(String plane, KamajiDriver target) {
+    target.auth("AuthStatus", EmptyRequest.newBuilder(), AuthStatusResponse.getDefaultInstance());
+    KeyPermission keys = permission(plane);
+    root.range(RangeRequest.newBuilder().setKey(keys.getKey()).setRangeEnd(keys.getRangeEnd()))
+        .getKvsList()
+        .forEach(
+            row -> target.root.put(row.getKey().toStringUtf8(), row.getValue().toStringUtf8()));
   }
 
   static KeyPermission permission(String plane) {

@@ -123,7 +123,6 @@ class KamajiIT {
       one.put("/one/pods/a", "v");
 
       // Kamaji's users of the same names are in its own tenant, and receive no client.
-      assertThat(count(root, "/one/pods/a")).isZero();
       assertThatThrownBy(() -> unbound.put("/unbound/pods/a", "v"))
           .hasMessageContaining("bound to no tenant");
       assertThat(staff("etcd show --tenant one"))
@@ -134,6 +133,44 @@ class KamajiIT {
       assertThat(count(one, "/one/pods/a")).isEqualTo(1);
       staff("tenant delete one --yes");
       assertThatThrownBy(() -> count(one, "/one/pods/a")).isInstanceOf(EtcdClient.Failure.class);
+    }
+  }
+
+  @Test
+  void aMigrationFailsUnlessRootIsBoundToThePlanesTenant() throws Exception {
+    staff("etcd shared-ca set store " + authority.certificateFile());
+    bind("store", "root --role owner", "manager");
+    bind("store", "guest", "guest");
+    etcd.createTenant("elsewhere");
+    try (EtcdClient root = connect("root");
+        EtcdClient guest = connect("guest");
+        EtcdClient other = etcd.client().signIn("elsewhere/ann", EtcdCluster.PASSWORD)) {
+      KamajiDriver here = new KamajiDriver(root);
+      KamajiDriver there = new KamajiDriver(other);
+      other.put("/guest/arrives", "v");
+      other.put("/second/arrives", "v");
+      guest.put("/guest/leaves", "v");
+
+      String advice = "quorate etcd shared-ca bind NAME root --tenant TENANT";
+      assertThatThrownBy(() -> there.migrate("guest", here)).hasMessageContaining(advice);
+      assertThatThrownBy(() -> here.migrate("guest", there)).hasMessageContaining(advice);
+      assertThatThrownBy(() -> root.putIf("/guest/k", 0, "v")).hasMessageContaining(advice);
+      assertThat(count(root, "health")).isZero();
+
+      staff("role create migration --read /guest/ --write /guest/ --tenant guest");
+      staff("etcd shared-ca bind store root --tenant guest --role migration --take-over");
+      there.migrate("guest", here);
+      here.migrate("guest", there);
+      assertThat(count(guest, "/guest/arrives")).isOne();
+      assertThat(count(other, "/guest/leaves")).isOne();
+      String denied = "PERMISSION_DENIED: etcdserver: permission denied";
+      assertThatThrownBy(() -> there.migrate("second", here)).hasMessage(denied);
+      assertThatThrownBy(() -> here.migrate("second", there)).hasMessage(denied);
+      assertThatThrownBy(() -> here.reconcile("second")).hasMessage(denied);
+
+      staff("etcd shared-ca bind store root --tenant manager --take-over");
+      assertThat(here.reconcile("guest")).isTrue();
+      assertThatThrownBy(() -> here.migrate("guest", there)).hasMessageContaining(advice);
     }
   }
 

@@ -176,26 +176,32 @@ public final class Callers {
     ClientCertificates.Holder holder = holder(certificate, client);
     TlsProviderChoice.verifiedCertificate(NettyChannels.of(connection));
     UserCache.User user = users.of(holder.tenantId(), holder.username());
-    Caller caller =
-        new Caller() {
-          @Override
-          public Future<?> refresh() {
-            return user.refresh();
-          }
+    return user.refresh().map(new ByCertificate(certificates, holder, user));
+  }
 
-          @Override
-          public Principal current() {
-            var unused = user.refresh();
-            if (!certificates.isValid(holder)) {
-              throw ErrorCode.UNAUTHENTICATED.error("the client certificate is no longer valid");
-            }
-            return user.principal()
-                .orElseThrow(
-                    () ->
-                        ErrorCode.PERMISSION_DENIED.error("the certificate's user does not exist"));
-          }
-        };
-    return user.refresh().map(caller);
+  private record ByCertificate(
+      ClientCertificates certificates, ClientCertificates.Holder holder, UserCache.User user)
+      implements Caller {
+    @Override
+    public Future<?> refresh() {
+      return user.refresh();
+    }
+
+    @Override
+    public Principal current() {
+      var unused = user.refresh();
+      if (!certificates.isValid(holder)) {
+        throw ErrorCode.UNAUTHENTICATED.error("the client certificate is no longer valid");
+      }
+      return user.principal()
+          .orElseThrow(
+              () -> ErrorCode.PERMISSION_DENIED.error("the certificate's user does not exist"));
+    }
+  }
+
+  /** Whether a caller of {@link #identify(HttpServerRequest)} has a certificate of a shared CA. */
+  public static boolean usesSharedCa(Caller caller) {
+    return caller instanceof ByCertificate signedIn && signedIn.holder().binding() != null;
   }
 
   private ClientCertificates.Holder holder(X509Certificate certificate, SocketAddress client) {
