@@ -197,7 +197,9 @@ record KeyService(
       rest.clearFailure();
     }
     LargeDeletion deletion = new LargeDeletion(call, store, plane, journal);
-    return txn(call, rest.build())
+    return deletion
+        .reserveStep()
+        .compose(room -> txn(call, rest.build()))
         .compose(
             compared -> {
               boolean succeeded = compared.getSucceeded();

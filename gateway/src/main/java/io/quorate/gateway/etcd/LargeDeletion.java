@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * each request, on its event loop only.
  */
 final class LargeDeletion implements SteppedDeletion.Store {
+  /** The heap that a page can take: its last value may exceed the page's size. */
+  private static final int STEP_BYTES = RangePages.PAGE_BYTES + Limits.MAX_VALUE_BYTES;
+
   private final EtcdCall call;
   private final TenantStore store;
   private final DataPlane plane;
@@ -91,6 +94,18 @@ final class LargeDeletion implements SteppedDeletion.Store {
   private static KeyRange rangeOf(RequestOp operation) {
     DeleteRangeRequest request = operation.getRequestDeleteRange();
     return Messages.range(request.getKey(), request.getRangeEnd());
+  }
+
+  /**
+   * Waits for room for one page in the tenant's buffer. A page stays in memory while its step waits
+   * for the group, so this bounds the memory of concurrent deletions.
+   */
+  Future<?> reserveStep() {
+    return store.retried(
+        deadline ->
+            call.tryHold(STEP_BYTES)
+                ? Future.succeededFuture()
+                : Future.failedFuture(DataPlane.noRoom()));
   }
 
   /**

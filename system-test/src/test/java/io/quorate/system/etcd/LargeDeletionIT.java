@@ -21,12 +21,14 @@ import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
 import io.quorate.proto.op.Limits;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -42,11 +44,18 @@ class LargeDeletionIT {
   private static final int MIB = 1 << 20;
   private static final int LARGE_VALUES = Limits.MAX_TXN_LOADED_BYTES / MIB + 2;
 
+  /** The default of {@code limits.buffered_bytes}, of which a tenant gets half. */
+  private static final int BUFFER_MIB = 64;
+
   private static EtcdCluster etcd;
 
   @BeforeAll
   static void start() throws Exception {
-    etcd = EtcdCluster.start("large-deletion", 3, false);
+    // With one event loop, all connections of a tenant share one buffer.
+    Map<String, String> settings = Map.of("QUORATE_LIMITS_EVENT_LOOPS", "1");
+    etcd =
+        EtcdCluster.start(
+            "large-deletion", new DevCluster.Options(3, 1, settings, false).forBusyMachine());
   }
 
   @AfterAll
@@ -174,6 +183,35 @@ class LargeDeletionIT {
       assertThatThrownBy(() -> delete(bob, plane().setPrevKv(true)))
           .hasMessageStartingWith("PERMISSION_DENIED");
       assertThat(delete(bob, plane()).getDeleted()).isEqualTo(MANY);
+    }
+  }
+
+  @Test
+  void aDeletionNeedsRoomInItsTenantsBuffer() throws Exception {
+    try (EtcdClient client = etcd.client()) {
+      fill(client, MANY, 10, 0);
+      client.put("large", "x".repeat(MIB));
+      byte[] head = RawHttp2.block(RawHttp2.post("/etcdserverpb.KV/Range", "application/grpc"));
+      byte[] get = RangeRequest.newBuilder().setKey(bytes("large")).build().toByteArray();
+      List<RawHttp2> stalled = new ArrayList<>();
+      try {
+        while (stalled.size() < BUFFER_MIB) {
+          RawHttp2 neverReads = new RawHttp2(etcd.url());
+          stalled.add(neverReads);
+          neverReads.open(head);
+          neverReads.send(RawHttp2.grpc(false, get), true);
+          neverReads.next(RawHttp2.HEADERS, RawHttp2.RESET);
+        }
+
+        assertThatThrownBy(() -> delete(client, plane())).hasMessageContaining("too many requests");
+        assertThat(count(client)).isEqualTo(MANY);
+      } finally {
+        for (RawHttp2 connection : stalled) {
+          connection.close();
+        }
+      }
+
+      assertThat(delete(client, plane()).getDeleted()).isEqualTo(MANY);
     }
   }
 

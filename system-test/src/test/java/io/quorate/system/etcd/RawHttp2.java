@@ -20,10 +20,10 @@ import java.util.Arrays;
 /** An HTTP/2 connection that sends what no library would. For one thread. */
 final class RawHttp2 implements AutoCloseable {
   static final int DATA = 0;
+  static final int HEADERS = 1;
   static final int RESET = 3;
   static final int PING = 6;
   private static final int ACKNOWLEDGED = 1;
-  private static final int HEADERS = 1;
   private static final int SETTINGS = 4;
   private static final int WINDOW_UPDATE = 8;
   private static final int CONTINUATION = 9;
