@@ -25,7 +25,7 @@ class GatewayReloadTest {
   @MethodSource("numbers")
   void exactlyTheReloadableNumbersChange(Setting setting) throws IOException {
     long other =
-        setting.initial().equals(Long.toString(setting.max())) ? setting.min() : setting.max();
+        setting.initial().equals(Long.toString(setting.min())) ? setting.min() + 1 : setting.min();
     GatewayConfig before = read("");
 
     GatewayConfig after =

@@ -28,6 +28,7 @@ import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -69,7 +70,7 @@ class LargeDeletionIT {
   }
 
   private static String key(int number) {
-    return "p/%06d".formatted(number);
+    return String.format(Locale.ROOT, "p/%06d", number);
   }
 
   private static void fill(EtcdClient client, int keys, int valueBytes, long lease) {
