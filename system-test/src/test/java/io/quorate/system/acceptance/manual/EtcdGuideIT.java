@@ -13,20 +13,28 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the commands of the guide to etcd's API. The move begins with a real etcd. */
+/**
+ * Runs the commands of the guides to etcd's API and to fleets. The move begins with a real etcd.
+ */
 @SlowTest
 @Tag(Suite.ETCD)
 final class EtcdGuideIT {
+  private static final String NEW_AUTHORITY =
+      "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=etcd-ca -keyout etcd-ca.key -out etcd-ca.crt";
+
   @Test
   void everyCommandWorks() throws Exception {
     List.of("etcd", "etcdctl", "openssl").forEach(Programs::assume);
-    try (EtcdCluster etcd =
-            EtcdCluster.start(
-                "etcd-guide", new DevCluster.Options(1, 1, Map.of(), false).forBusyMachine());
+    try (EtcdCluster etcd = startWithOneNode("etcd-guide");
         Runbook guide = new Runbook(etcd.cluster(), "docs/ETCD.md")) {
       assertThat(guide.sections())
           .containsExactly(
-              "Try it", "Create a tenant", "Sign in", "Connect Patroni", "Move from etcd");
+              "Try it",
+              "Create a tenant",
+              "Sign in",
+              "Connect Kamaji",
+              "Connect Patroni",
+              "Move from etcd");
       // The cluster was started by this command, on free ports.
       guide.instead("quorate dev --detach --etcd", started -> {});
       guide.instead(
@@ -35,8 +43,7 @@ final class EtcdGuideIT {
       guide.instead("snapshot save", command -> saveSnapshot(guide, command));
       guide.replace("GATEWAY_URL", () -> etcd.cluster().url().toString());
       Files.writeString(guide.directory().resolve("ann.password"), "a long secret phrase");
-      guide.command(
-          "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=etcd-ca -keyout etcd-ca.key -out etcd-ca.crt");
+      guide.command(NEW_AUTHORITY);
 
       assertThat(guide.run("Try it")).contains("greeting\nhello");
       assertThat(guide.run("Create a tenant", "Connect Patroni"))
@@ -49,6 +56,38 @@ final class EtcdGuideIT {
           .contains("\"kept\"")
           .containsPattern("\"ModRevision\" : 1[0-9]{12}\n");
     }
+  }
+
+  @Test
+  void bothWaysToConnectKamajiWork() throws Exception {
+    Programs.assume("openssl");
+    try (EtcdCluster etcd = startWithOneNode("kamaji-guide");
+        Runbook guide = new Runbook(etcd.cluster(), "docs/ETCD.md")) {
+      guide.command(NEW_AUTHORITY);
+      guide.run("All planes in one tenant");
+
+      // A reader chooses one way, so the second needs another authority and another tenant.
+      guide.command(NEW_AUTHORITY);
+      guide.replace("kamaji", () -> "kamaji-2");
+      guide.run("A tenant for each plane");
+
+      assertThat(guide.command("quorate etcd shared-ca list")).contains("kamaji-2");
+    }
+  }
+
+  @Test
+  void aPlaneOfAFleetIsCreatedAndRemoved() throws Exception {
+    try (EtcdCluster etcd = startWithOneNode("fleet-guide");
+        Runbook guide = new Runbook(etcd.cluster(), "docs/operating/FLEET.md")) {
+      assertThat(guide.sections()).containsExactly("Create a plane", "Remove a plane");
+
+      assertThat(guide.run("Create a plane", "Remove a plane")).contains("plane-1");
+      guide.command("quorate tenant undelete plane-1");
+    }
+  }
+
+  private static EtcdCluster startWithOneNode(String name) throws Exception {
+    return EtcdCluster.start(name, new DevCluster.Options(1, 1, Map.of(), false).forBusyMachine());
   }
 
   /** Unix sockets in the reader's directory need no free ports. */

@@ -23,7 +23,7 @@ final class NativeLibrariesIT {
     List<String> forArm =
         libraries.stream()
             .filter(name -> name.matches(".*(linux.*(x86.64|amd64)|linux64|epoll_x86_64).*"))
-            .map(name -> name.replace("epoll_x86_64", "epoll_aarch_64"))
+            .map(name -> name.replaceFirst("(libnetty.*)x86_64", "$1aarch_64"))
             .map(name -> name.replace("linux64", "linux-aarch64"))
             .map(name -> name.replaceFirst("x86.64|amd64", "aarch64"))
             .toList();
