@@ -149,10 +149,11 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     exchange.preventCaching();
     String path = Objects.requireNonNullElse(request.path(), "");
     if (GrpcRequests.isCall(request)) {
-      if (!path.equals(AUTHENTICATE)) {
+      boolean isSignIn = path.equals(AUTHENTICATE);
+      if (!isSignIn) {
         HeaderTables.shrinkFor(request);
       }
-      serve(exchange, byGrpcPath.get(path), path.equals(AUTHENTICATE));
+      serve(exchange, byGrpcPath.get(path), isSignIn);
     } else if (!probes.serve(exchange, path)) {
       Matcher route = JSON_ROOT.matcher(path);
       String name =

@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 
 /**
  * Lets the connections of a stopping gateway go at a steady rate, and not all at once. Each client
- * makes a handshake and new lists at another gateway, which would otherwise delay everybody's
- * requests there. The connections are served as usual until their turn. On one event loop only.
+ * makes a handshake and resumes its watches at another gateway, which would otherwise delay
+ * everybody's requests there. The connections are served as usual until their turn. On one event
+ * loop only.
  */
 final class GradualDrain<C> {
   static final int MAX_MS = 15_000;
@@ -49,9 +50,7 @@ final class GradualDrain<C> {
       LoopTimer timer, Collection<C> connections, int durationMs, Consumer<Set<C>> release) {
     List<C> order = new ArrayList<>(connections);
     // A client's connections are spread over the whole time, so that it never loses all at once.
-    for (int i = order.size() - 1; i > 0; i--) {
-      Collections.swap(order, i, timer.random(i + 1));
-    }
+    Collections.shuffle(order);
     GradualDrain<C> drain = new GradualDrain<>(timer, order, 1 + durationMs / STEP_MS, release);
     drain.step(0);
     return drain.released.future();

@@ -94,9 +94,7 @@ final class AnonymousBudget {
     anonymous.add(connection);
     if (open.incrementAndGet() > bounds.get().connections()) {
       whenFull.run();
-      GuardedConnection oldest = anonymous.iterator().next();
-      set(oldest, 0);
-      oldest.evict();
+      anonymous.iterator().next().evict();
     }
     scheduleTick();
   }
