@@ -22,11 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Declares and parses the gateway's configuration file; {@link GatewayConfig} explains the values.
  */
 public final class GatewayConfigFile {
+  private static final Logger log = LoggerFactory.getLogger(GatewayConfigFile.class);
+
   private static final int MINUTE_MS = 60_000;
   private static final long MAX_RATE = 1L << 50;
 
@@ -184,7 +188,22 @@ public final class GatewayConfigFile {
   }
 
   static LiveConfig<GatewayConfig> open(Path file, Map<String, String> environment) {
-    return LiveConfig.open(file, environment, SETTINGS, GatewayConfigFile::config);
+    return LiveConfig.open(file, environment, SETTINGS, GatewayConfigFile::ownConfig);
+  }
+
+  /** The configuration of this process, whose heap and open files bound its connections. */
+  private static GatewayConfig ownConfig(Settings settings) {
+    GatewayConfig config = config(settings);
+    int configured = settings.integer("limits.max_connections");
+    int limit = config.limits().maxConnections();
+    if (configured > limit) {
+      log.warn(
+          "limits.max_connections is more than fits; {} configured={} limit={}",
+          config.limits().capacity().remedy(limit),
+          configured,
+          limit);
+    }
+    return config;
   }
 
   private static GatewayConfig config(Settings settings) {

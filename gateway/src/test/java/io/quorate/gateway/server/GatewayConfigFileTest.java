@@ -3,6 +3,9 @@ package io.quorate.gateway.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.FixedAddress;
@@ -14,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 final class GatewayConfigFileTest {
   private static final String MINIMAL =
@@ -85,6 +89,34 @@ final class GatewayConfigFileTest {
     GatewayConfig config = parse(RELEASED);
     assertThat(config.limits().requestTimeoutMs()).isEqualTo(6_000);
     assertThat(config.listen().port()).isEqualTo(443);
+  }
+
+  @Test
+  void aLimitOnConnectionsThatDoesNotFitIsLoweredWithAWarning() throws IOException {
+    Path file = Files.writeString(directory.resolve("gateway.yaml"), MINIMAL);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(GatewayConfigFile.class);
+    logger.addAppender(lines);
+    int limit;
+    try {
+      assertThat(connections(file, 100)).isEqualTo(100);
+      limit = connections(file, 10_000_000);
+    } finally {
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("limits.max_connections", "configured=10000000 limit=" + limit);
+  }
+
+  private static int connections(Path file, int configured) {
+    Map<String, String> environment =
+        Map.of("QUORATE_LIMITS_MAX_CONNECTIONS", Integer.toString(configured));
+    return GatewayConfigFile.open(file, environment).get().limits().maxConnections();
   }
 
   @Test
