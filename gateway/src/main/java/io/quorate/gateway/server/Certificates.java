@@ -45,12 +45,20 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
 
   /**
    * As {@link #secure}, for a server that requests client certificates and verifies them itself.
+   *
+   * @param servesAnonymous whether clients without a certificate are served. BoringSSL can't tell
+   *     them from those with an unsupported key, so such a server uses it only during a burst.
    */
-  HttpServerOptions secureWithClients(HttpServerOptions options, ClientCaKeys authorities) {
+  HttpServerOptions secureWithClients(
+      HttpServerOptions options, ClientCaKeys authorities, boolean servesAnonymous) {
     edge.ifPresent(
         credentials ->
             credentials
-                .server(options, authorities::suitBoringSsl)
+                .server(
+                    options,
+                    () ->
+                        (!servesAnonymous || credentials.isInCertificateBurst())
+                            && authorities.suitBoringSsl())
                 .setClientAuth(ClientAuth.REQUEST)
                 .setTrustOptions(TrustOptions.wrap(new AnyClientCertificate())));
     return options;

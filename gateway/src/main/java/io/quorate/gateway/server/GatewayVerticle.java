@@ -267,7 +267,8 @@ final class GatewayVerticle extends VerticleBase {
             .certificates()
             .secureWithClients(
                 HttpOptions.etcd(config.listen(), shared.config()),
-                new ClientCaKeys(shared.catalog()));
+                new ClientCaKeys(shared.catalog()),
+                config.anonymousTenant().isPresent());
     ClientPort etcd =
         new ClientPort(vertx, shared, admission, options, new ClientApis.Etcd(shared.live(), port));
     ports.add(etcd);

@@ -189,6 +189,11 @@ public final class LiveCredentials {
     return options.setClientAuth(asksForCertificates ? ClientAuth.REQUIRED : ClientAuth.NONE);
   }
 
+  /** Whether many clients are connecting with certificates that BoringSSL supports. */
+  public boolean isInCertificateBurst() {
+    return providers.isInBurst();
+  }
+
   private void common(TCPSSLOptions options, BooleanSupplier peerCasSuit) {
     if (hasBoringSsl) {
       options.setSslEngineOptions(

@@ -40,10 +40,10 @@ final class SelectingSslContext extends SslContext {
   protected SslHandler newHandler(
       ByteBufAllocator allocator, String host, int port, boolean startTls, Executor executor) {
     boolean suits = keysSuit.getAsBoolean();
-    if (!suits || !contexts.verifiesPeers()) {
+    if (!contexts.verifiesPeers()) {
       return context(suits).newHandler(allocator, host, port, executor);
     }
-    boolean isBoringSsl = !choice.needsJdk(host);
+    boolean isBoringSsl = suits && !choice.needsJdk(host);
     SslHandler handler = context(isBoringSsl).newHandler(allocator, host, port, executor);
     choice.observe(handler, host, isBoringSsl);
     return handler;

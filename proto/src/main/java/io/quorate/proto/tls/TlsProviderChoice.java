@@ -35,6 +35,11 @@ public final class TlsProviderChoice {
 
   private static final long CONFIRMED_NANOS = TimeUnit.DAYS.toNanos(1);
 
+  /** A burst is so many handshakes with a supported certificate, with no longer pause. */
+  private static final int BURST_HANDSHAKES = 32;
+
+  private static final long BURST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /** The errors of a peer that has no certificate for the algorithms that were offered. */
   private static final Pattern UNSUPPORTED =
       Pattern.compile(
@@ -49,6 +54,10 @@ public final class TlsProviderChoice {
 
   /** The least recently used is first. Guarded by this. */
   private final Map<String, Peer> peers = new LinkedHashMap<>(16, 0.75f, true);
+
+  // Guarded by this.
+  private int burstHandshakes;
+  private long lastCertificateNanos = System.nanoTime();
 
   TlsProviderChoice() {}
 
@@ -77,20 +86,33 @@ public final class TlsProviderChoice {
    * whether it may have left one out because of BoringSSL. Its next connection then uses the JDK.
    */
   public static boolean missedCertificate(Channel channel) {
-    return runOnce(channel, FALL_BACK);
+    runOnce(channel, FALL_BACK);
+    return channel.hasAttr(FALL_BACK);
   }
 
   /** Reports that an optional certificate, which the handshake has not verified, is valid. */
   public static void verifiedCertificate(Channel channel) {
-    var unused = runOnce(channel, CONFIRM);
+    runOnce(channel, CONFIRM);
   }
 
-  private static boolean runOnce(Channel channel, AttributeKey<Runnable> key) {
+  private static void runOnce(Channel channel, AttributeKey<Runnable> key) {
     Runnable task = channel.hasAttr(key) ? channel.attr(key).getAndSet(null) : null;
     if (task != null) {
       task.run();
     }
-    return task != null;
+  }
+
+  /** Whether many peers are connecting with certificates that BoringSSL supports. */
+  synchronized boolean isInBurst() {
+    return burstHandshakes == BURST_HANDSHAKES
+        && System.nanoTime() - lastCertificateNanos < BURST_PAUSE_NANOS;
+  }
+
+  private synchronized void countCertificate() {
+    long nowNanos = System.nanoTime();
+    int earlier = nowNanos - lastCertificateNanos < BURST_PAUSE_NANOS ? burstHandshakes : 0;
+    burstHandshakes = Math.min(earlier + 1, BURST_HANDSHAKES);
+    lastCertificateNanos = nowNanos;
   }
 
   /** Decides for one handshake. */
@@ -123,7 +145,9 @@ public final class TlsProviderChoice {
     Channel channel = handshake.handshakeFuture().getNow();
     if (shown == null && isBoringSsl) {
       channel.attr(FALL_BACK).set(() -> suspect(host));
-    } else if (shown != null && !isBoringSsl && !suitsBoringSsl(shown)) {
+    } else if (shown != null && (isBoringSsl || suitsBoringSsl(shown))) {
+      countCertificate();
+    } else if (shown != null) {
       if (handshake.engine().getWantClientAuth()) {
         channel.attr(CONFIRM).set(() -> confirm(host));
       } else {

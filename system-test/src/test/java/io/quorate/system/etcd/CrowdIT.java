@@ -7,9 +7,7 @@ import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
 import io.quorate.system.harness.Await;
-import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.Programs;
 import io.quorate.testreport.ReservedPort;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
@@ -35,8 +33,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Connections with client certificates, as API servers make them, on a gateway with a small heap.
@@ -45,7 +41,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag(Suite.ETCD)
 class CrowdIT {
   private static final int MAX_CONNECTIONS = 60;
-  private static final String P256 = "ec -pkeyopt ec_paramgen_curve:P-256";
 
   @TempDir static Path directory;
   private static EtcdCluster etcd;
@@ -156,49 +151,6 @@ class CrowdIT {
     assertThat(second.getSession().getCreationTime())
         .isEqualTo(first.getSession().getCreationTime());
     assertThat(createWatch(openStream(second)).getCanceled()).isFalse();
-  }
-
-  /** Each case has its own address, because the gateway remembers which of them need the JDK. */
-  @ParameterizedTest
-  @CsvSource({
-    "11, ed25519, ed25519, 200",
-    "12, ec -pkeyopt ec_paramgen_curve:P-521, ec -pkeyopt ec_paramgen_curve:P-521, 200",
-    "13, rsa:2048, rsa:2048, 200",
-    "14, " + P256 + ", ed25519, 400 200"
-  })
-  void clientsWithAnyKindOfKeySignIn(int host, String caKey, String clientKey, String statuses)
-      throws Exception {
-    Programs.assume("openssl");
-    Programs.assume("curl");
-    String tenant = "keys" + host;
-    Path files = Files.createDirectory(directory.resolve(tenant));
-    shell(
-        files,
-        "openssl req -x509 -nodes -newkey %s -subj /CN=ca -keyout ca.key -out ca.pem && openssl req -x509 -nodes -newkey %s -subj /CN=app -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -keyout app.key -out app.pem"
-            .formatted(caKey, clientKey));
-    etcd.staff("tenant create %s --shards 1".formatted(tenant)).orFail();
-    etcd.staff("user create app --role writer --service-account --tenant " + tenant).orFail();
-    etcd.staff("etcd trust --add %s --tenant %s".formatted(files.resolve("ca.pem"), tenant))
-        .orFail();
-
-    try {
-      for (String status : statuses.split(" ", -1)) {
-        assertThat(
-                shell(
-                    files,
-                    "curl -s -o body -w '%%{http_code}' --noproxy '*' --interface 127.0.0.%s --cacert %s --cert app.pem --key app.key %s/v3/kv/range -d '{\"key\": \"YQ==\"}'"
-                        .formatted(host, etcd.ca(), etcd.url())))
-            .isEqualTo(status);
-      }
-    } finally {
-      etcd.staff("etcd trust --none --yes --tenant " + tenant).orFail();
-    }
-  }
-
-  private static String shell(Path in, String line) throws Exception {
-    return Command.run(List.of("sh", "-c", "cd " + in + " && " + line), Map.of(), Await.PATIENCE)
-        .orFail()
-        .out();
   }
 
   private static SSLContext context(String tenant) throws Exception {

@@ -229,11 +229,18 @@ public final class Callers {
                     failure.getMessage()));
   }
 
-  /** A client can show a certificate that it has left out only in a new handshake. */
+  /**
+   * A client can show a certificate that it has left out only in a new handshake. Until then, its
+   * requests must not reach the anonymous tenant.
+   */
   private void missCertificate(HttpConnection connection) {
-    if (anonymousTenant.isEmpty()
-        && TlsProviderChoice.missedCertificate(NettyChannels.of(connection))) {
+    if (TlsProviderChoice.missedCertificate(NettyChannels.of(connection))) {
       var unused = connection.shutdown();
+      if (anonymousTenant.isPresent()) {
+        throw EtcdException.own(
+            GrpcStatus.UNAVAILABLE,
+            "the handshake may have left out a client certificate; connect again");
+      }
     }
   }
 
