@@ -22,6 +22,7 @@ import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -51,8 +52,12 @@ public final class TenantCreation {
               + CatalogTransaction.MAX_TENANTS
               + " tenants; deleted ones count until they are purged. Delete some, or use another cluster");
     }
-    if (catalog.findTenant(name).isPresent()) {
-      throw conflict("a tenant with this name exists");
+    Optional<TenantRecord> namesake = catalog.findTenant(name);
+    if (namesake.isPresent()) {
+      throw conflict(
+          namesake.get().getRemoveAtMs() == 0
+              ? "a tenant with this name exists"
+              : "a tenant with this name exists, and is deleted; undelete it, or purge it by deleting it again with a grace period of 0s");
     }
     int shards = request.getShards() == 0 ? DEFAULT_SHARDS : request.getShards();
     if (shards < 1 || shards > Shards.MAX_SHARDS || Integer.bitCount(shards) != 1) {
