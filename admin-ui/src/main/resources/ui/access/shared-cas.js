@@ -146,7 +146,7 @@ class SharedCas extends Page {
           fields: [
             { label: 'Common name', member: 'name', required: true },
             { label: 'Tenant', member: 'tenant', required: true, hint: 'It must have one shard.' },
-            { label: 'Roles of a new user', member: 'roles', kind: 'list', value: 'writer' },
+            { label: 'Roles', member: 'roles', kind: 'list', hint: 'Without any, a new user is a writer.' },
             { label: 'Move the name here from another tenant', member: 'take_over', kind: 'check' },
           ],
           commands: { cli: `quorate ${cli}`, curl: curl('PUT', path('CN', 'TENANT'), {}) },

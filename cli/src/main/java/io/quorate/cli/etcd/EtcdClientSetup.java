@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,12 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
         certificate.toString(),
         authority.privateKey(user).toString(),
         null);
+  }
+
+  boolean hasRoles(String user, List<String> roles) {
+    Admin admin = connection.client().admin();
+    return Set.copyOf(admin.call(new UserRequests.GetUser(user, tenant)).roles())
+        .equals(Set.copyOf(roles));
   }
 
   private void createUser(Admin admin, String user, List<String> roles) {

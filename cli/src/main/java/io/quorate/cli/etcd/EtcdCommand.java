@@ -17,6 +17,7 @@ import io.quorate.client.admin.EtcdRequests.EtcdAccess;
 import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
 import io.quorate.client.admin.EtcdRequests.SetClientCas;
 import io.quorate.client.admin.SharedCaRequests.CaBindingInfo;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,8 +85,11 @@ public final class EtcdCommand extends CommandGroup {
                   "Directory of the authority and the certificate (default: ./TENANT-etcd).")
           @Nullable Path directory)
       throws IOException {
-    options.print(
-        setup(options, scope).run(user, roles, directory), EtcdClientSetup.Credentials::text);
+    EtcdClientSetup setup = setup(options, scope);
+    options.print(setup.run(user, roles, directory), EtcdClientSetup.Credentials::text);
+    boolean isDefault = roles.equals(List.of(Role.WRITER.id()));
+    shell.warnIfIgnored(
+        !isDefault && !setup.hasRoles(user, roles), "--role", "the user exists with other roles");
   }
 
   @Command(

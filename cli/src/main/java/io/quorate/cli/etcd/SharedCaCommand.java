@@ -143,9 +143,8 @@ final class SharedCaCommand extends CommandGroup {
               names = "--role",
               paramLabel = "ROLE",
               split = ",",
-              defaultValue = "writer",
-              description = "Roles of a new user (default: ${DEFAULT-VALUE}).")
-          List<String> roles,
+              description = "The user's roles (default for a new user: writer).")
+          @Nullable List<String> roles,
       @Option(names = "--take-over", description = "Move the name here from another tenant.")
           boolean takeOver) {
     options.print(

@@ -16,7 +16,6 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.SharedCaChange;
 import io.quorate.internal.v1.SharedCaRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.SharedCas;
 import io.vertx.core.Future;
@@ -63,7 +62,7 @@ record SharedCaActions(CatalogSource catalogs, CatalogClient client) {
             .setCommonName(request.name())
             .setTenant(tenant.getName())
             .setTenantId(tenant.getTenantId())
-            .addAllRoles(Objects.requireNonNullElse(request.roles(), List.of(Role.WRITER.id())))
+            .addAllRoles(Objects.requireNonNullElse(request.roles(), List.of()))
             .setTakeOver(Boolean.TRUE.equals(request.takeOver()));
     return change(call, named(request.authority()).setBind(bind))
         .map(bound -> new CaBindingInfo(request.authority(), request.name(), bound.getName()));

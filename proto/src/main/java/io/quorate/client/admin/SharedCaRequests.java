@@ -58,7 +58,8 @@ public interface SharedCaRequests {
       @Schema(example = "kamaji") String authority,
       @Schema(value = "The common name", example = "plane-1") String name,
       @Schema(value = "A tenant with one shard", example = "plane-1") String tenant,
-      @Schema("The roles of the user, if it is created; absent: writer")
+      @Schema(
+              "The roles, which an existing user must already have; absent: any, or writer for a new user")
           @Nullable List<String> roles,
       @Schema("Whether to move the name here if it is bound to another tenant")
           @Nullable Boolean takeOver)

@@ -215,6 +215,15 @@ class KamajiIT {
     return client.range(RangeRequest.newBuilder().setKey(bytes(key))).getCount();
   }
 
+  @Test
+  void rolesThatAnExistingUserLacksAreNotIgnoredSilently() throws IOException {
+    staff("tenant create twice --shards 1");
+    String client = "etcd client app --tenant twice --dir " + directory.resolve("twice");
+
+    assertThat(etcd.staff(client + " --role reader").orFail().err()).doesNotContain("ignored");
+    assertThat(etcd.staff(client + " --role owner").orFail().err()).contains("--role is ignored");
+  }
+
   private static void bind(String sharedCa, String name, String tenant) throws IOException {
     staff("tenant create " + tenant + " --shards 1");
     staff("etcd shared-ca bind " + sharedCa + " " + name + " --tenant " + tenant);

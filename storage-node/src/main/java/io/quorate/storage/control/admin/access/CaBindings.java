@@ -8,12 +8,15 @@ import io.quorate.internal.v1.CaBinding;
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.SharedCaChange;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.SharedCas;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -41,7 +44,7 @@ final class CaBindings {
             .orElseThrow(() -> notFound("there is no such tenant"));
     checkArgument(
         tenant.getShards() == 1, "only a tenant with one shard is served at the etcd port");
-    createUser(new Identity(tenant, catalog), wanted);
+    requireUser(new Identity(tenant, catalog), wanted);
     if (tenant.getCaBindingsList().contains(binding)) {
       return tenant;
     }
@@ -94,14 +97,22 @@ final class CaBindings {
     return tenant.getCaBindingsList().stream().filter(binding -> shared.find(binding).isPresent());
   }
 
-  private static void createUser(Identity identity, SharedCaChange.Bind wanted) {
-    if (identity.findUser(wanted.getCommonName()).isEmpty()) {
+  /** Creates the user, or checks that it has exactly the roles that were asked for. */
+  private static void requireUser(Identity identity, SharedCaChange.Bind wanted) {
+    List<String> roles = wanted.getRolesList();
+    Optional<List<String>> present =
+        identity.findUser(wanted.getCommonName()).map(UserRecord::getRolesList);
+    if (present.isEmpty()) {
       CreateUserRequest user =
           CreateUserRequest.newBuilder()
               .setUsername(wanted.getCommonName())
-              .addAllRoles(wanted.getRolesList())
+              .addAllRoles(roles.isEmpty() ? List.of(Role.WRITER.id()) : roles)
               .build();
       step(identity.catalog(), () -> UserChanges.create(identity, user));
+    } else if (!roles.isEmpty() && !Set.copyOf(roles).equals(Set.copyOf(present.get()))) {
+      throw conflict(
+          "the user exists with other roles (%s); change its roles first, or name none here"
+              .formatted(String.join(", ", present.get())));
     }
   }
 

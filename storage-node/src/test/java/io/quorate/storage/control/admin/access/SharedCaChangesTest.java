@@ -61,6 +61,17 @@ class SharedCaChangesTest {
   }
 
   @Test
+  void anExistingUserMustHaveTheRolesThatABindingNames() {
+    share("k", false, CA);
+    bind("p", "a", false, "owner");
+    bind("p", "b", true);
+
+    assertThatThrownBy(() -> bind("p", "a", true, "reader")).hasMessageContaining("roles (owner)");
+    assertThat(tenant("a").getCaBindingsList()).isEmpty();
+    assertThat(bind("p", "a", true, "owner")).isEqualTo(bind("p", "a", true));
+  }
+
+  @Test
   void aBindingCreatesItsUserAndCanBeRepeated() {
     share("k", false, CA);
 
@@ -145,7 +156,7 @@ class SharedCaChangesTest {
                     .setTakeOver(takeOver)));
   }
 
-  private TenantRecord bind(String name, String tenant, boolean takeOver) {
+  private TenantRecord bind(String name, String tenant, boolean takeOver, String... roles) {
     return change(
         SharedCaChange.newBuilder()
             .setName("k")
@@ -154,7 +165,7 @@ class SharedCaChangesTest {
                     .setCommonName(name)
                     .setTenant(tenant)
                     .setTenantId(tenant(tenant).getTenantId())
-                    .addRoles("writer")
+                    .addAllRoles(List.of(roles))
                     .setTakeOver(takeOver)));
   }
 
