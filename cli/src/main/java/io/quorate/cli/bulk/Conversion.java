@@ -1,11 +1,11 @@
 package io.quorate.cli.bulk;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.Shell;
 import io.quorate.cli.output.Units;
 import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.op.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +27,6 @@ final class Conversion {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int MAX_NAMED_KEYS = 20;
   private static final int MAX_SHOWN_KEY_BYTES = 100;
-  private static final byte[] KUBERNETES_COMPACTION = "compact_rev_key".getBytes(UTF_8);
 
   private final BulkInput input;
   private final Shell shell;
@@ -80,8 +79,7 @@ final class Conversion {
   }
 
   private void add(ForeignRecord record) throws IOException {
-    if (input.format() == InputFormat.ETCD_SNAPSHOT
-        && Arrays.equals(record.key(), KUBERNETES_COMPACTION)) {
+    if (input.format() == InputFormat.ETCD_SNAPSHOT && EtcdTenants.isCompactionKey(record.key())) {
       shell.say(
           "left out compact_rev_key, which holds a revision of the old store; Kubernetes writes it again");
       return;

@@ -18,6 +18,7 @@ import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.internal.v1.RestoreCounts;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
@@ -748,7 +749,7 @@ class ClusterBackupTest extends BackupCalls {
   }
 
   @Test
-  void aRestoreInPlaceWithTooManyChangesReplacesNothing() {
+  void aRestoreInPlaceAppliesMoreChangesThanFitIntoMemory() {
     var unused = createTenant("busy", 4);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("busy")).get(0));
     put("busy", Map.of("a", "before", "b", "before", "c", "before"), Lifetime.FOREVER);
@@ -756,21 +757,43 @@ class ClusterBackupTest extends BackupCalls {
     put("busy", Map.of("a", "after", "b", "after", "c", "after"), Lifetime.FOREVER);
     String groupId = route("busy", "a").getGroupId();
     String large = "x".repeat(1_000_000);
-    IntStream.iterate(0, i -> i + 1)
-        .mapToObj(i -> "large/" + i)
-        .filter(key -> route("busy", key).getGroupId().equals(groupId))
-        .limit(35)
-        .forEach(key -> put("busy", Map.of(key, large), Lifetime.FOREVER));
-    CatalogChange.Builder restore = CatalogChange.newBuilder();
-    restore
-        .getRestoreInPlaceBuilder()
-        .setBackupId(backupId)
-        .setTenant("busy")
-        .setUntilMs(PointInTime.LATEST);
-    assertThat(ended(change(restore)).getError())
-        .startsWith("meta: too much has changed since the backup")
-        .doesNotContain("some keys may be replaced");
-    assertThat(contents("busy")).containsEntry("a", "after").containsEntry("b", "after");
+    List<String> largeKeys =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "large/" + i)
+            .filter(key -> route("busy", key).getGroupId().equals(groupId))
+            .limit(35)
+            .toList();
+    largeKeys.forEach(key -> put("busy", Map.of(key, large), Lifetime.FOREVER));
+    // A restore reaches a recorded cut, so the time comes from one that has these writes.
+    RestoreInPlaceRequest.Builder restore =
+        RestoreInPlaceRequest.newBuilder().setBackupId(backupId).setTenant("busy");
+    JobRecord latest = restoreInPlace(restore.setUntilMs(PointInTime.LATEST));
+    assertThat(latest.getOverwrite().getCounts()).isEqualTo(RestoreCounts.getDefaultInstance());
+    largeKeys.forEach(key -> delete("busy", key));
+    put("busy", Map.of("a", "wrong", "z", "wrong"), Lifetime.FOREVER);
+
+    JobRecord job = restoreInPlace(restore.setUntilMs(latest.getOverwrite().getCut().getAtMs()));
+
+    assertThat(job.getOverwrite().getCounts())
+        .isEqualTo(
+            RestoreCounts.newBuilder().setUndeleted(35).setOverwritten(1).setDeleted(1).build());
+    SortedMap<String, String> found = contents("busy");
+    assertThat(largeKeys).allMatch(key -> large.equals(found.remove(key)));
+    assertThat(found).isEqualTo(Map.of("a", "after", "b", "after", "c", "after"));
+  }
+
+  @Test
+  void aRestoreInPlaceLeavesTheCompactionKeyOfKubernetesAlone() {
+    var unused = createTenant("plane", 1);
+    TestCluster.eventually(20_000, "routes", () -> routes(tenant("plane")).get(0));
+    put("plane", Map.of("a", "1"), Lifetime.FOREVER);
+    String backupId = ended(create("plane")).getBackup().getBackupId();
+    put("plane", Map.of("a", "2", "compact_rev_key", "7"), Lifetime.FOREVER);
+
+    var unusedJob =
+        restoreInPlace(RestoreInPlaceRequest.newBuilder().setBackupId(backupId).setTenant("plane"));
+
+    assertThat(contents("plane")).isEqualTo(Map.of("a", "1", "compact_rev_key", "7"));
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.BackupWorkKind;
-import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.op.Condition;
@@ -155,20 +154,6 @@ public final class BackupReader {
   BackupInfo narrowed(BackupInfo backup) {
     return BackupCuts.narrowed(
         backup, work.getTenant().getShards() == 0 ? 0 : source(backup).tenantId());
-  }
-
-  /**
-   * Fails if any group has more changes since the backup than an in-place restore can buffer. This
-   * must be known before the first group starts.
-   */
-  public void requireFewChanges(CatalogView catalog) {
-    BackupInfo backup = store.read(work.getBackupId());
-    for (String groupId : BackupWorks.groups(work)) {
-      RestoreTargets targets = new RestoreTargets(work, backup, groupId, catalog);
-      if (!targets.isEmpty()) {
-        store.run(new InPlaceRestore(this, targets, backup, groupId, savedRevision)::readChanges);
-      }
-    }
   }
 
   BackupInfo.Tenant source(BackupInfo backup) {

@@ -15,9 +15,7 @@ import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -32,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * live clients hold them. The job holds the history since that backup. Blocks; not thread-safe.
  */
 final class InPlaceRestore {
-  /** Limit on the archived changes that are buffered in memory for sorting. */
-  private static final long MAX_CHANGES_BYTES = 32L << 20;
+  /** The memory for sorting archived changes. More changes take further passes over the archive. */
+  private static final long WINDOW_BYTES = 32L << 20;
 
   private final BackupReader reader;
   private final RestoreTargets targets;
@@ -44,9 +42,6 @@ final class InPlaceRestore {
   private final Predicate<String> groups;
 
   private final List<BackupInfo.Part> parts;
-
-  /** The changes between the backup and the target time, by key. */
-  private final SortedChanges changes = new SortedChanges();
 
   /**
    * @param savedRevision the group's revision at which its current keys were backed up
@@ -81,7 +76,7 @@ final class InPlaceRestore {
    *     key comes back that a client creates and deletes while its write is in flight.
    */
   void run(List<KeyRange> ranges, boolean replicasKeepDeletions) throws IOException {
-    readChanges();
+    WindowedChanges changes = changes();
     try (StateView view = reader.group.confirmedView()) {
       long revision = view.position().revision();
       if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
@@ -93,6 +88,7 @@ final class InPlaceRestore {
       compare(
           view,
           savedRevision,
+          changes,
           ranges,
           difference -> {
             byte[] storeKey = difference.storeKey();
@@ -119,12 +115,13 @@ final class InPlaceRestore {
 
   /** Counts the differences from the current state, and writes nothing. */
   void preview(List<KeyRange> ranges) throws IOException {
-    readChanges();
+    WindowedChanges changes = changes();
     try (StateView view = reader.group.confirmedView()) {
       targets.requireShards(view);
       compare(
           view,
           view.position().revision(),
+          changes,
           ranges,
           difference -> reader.tally.add(difference.key(), difference.effect()));
     }
@@ -132,14 +129,18 @@ final class InPlaceRestore {
 
   /** Passes on each key whose version at a revision is not the wanted one. */
   private void compare(
-      StateView view, long revision, List<KeyRange> ranges, Consumer<KeyDifference> sink)
+      StateView view,
+      long revision,
+      WindowedChanges changes,
+      List<KeyRange> ranges,
+      Consumer<KeyDifference> sink)
       throws IOException {
     try (MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
       for (BackupInfo.Part part : parts) {
         saved.open(part, ranges);
       }
       StateMerge.join(
-          new Wanted(saved),
+          new Wanted(saved, changes),
           StateMerge.rowsAt(view, revision, ranges),
           (storeKey, wanted, stored) -> {
             reader.batch.keyRead();
@@ -160,32 +161,25 @@ final class InPlaceRestore {
     }
   }
 
-  /** Buffers the archived changes, and fails if they exceed the memory limit. */
-  void readChanges() throws IOException {
-    reader.forEachChange(backup, targets, groups, this::change);
-  }
-
-  private void change(byte[] key, Version version) {
-    changes.add(key, version);
-    if (changes.bytes() > MAX_CHANGES_BYTES) {
-      throw ErrorCode.CONFLICT.error(
-          "too much has changed since the backup: restore a newer one, a prefix, or into a new"
-              + " tenant");
-    }
+  /** The changes between the backup and the target time, by key. */
+  private WindowedChanges changes() {
+    return new WindowedChanges(
+        sink -> reader.store.run(() -> reader.forEachChange(backup, targets, groups, sink)),
+        WINDOW_BYTES);
   }
 
   /** Iterates over the target state in key order: the backup, overlaid with the changes. */
   private final class Wanted implements StateMerge.SortedRows {
     private final StateMerge.SortedRows rows;
-    private final Iterator<Map.Entry<byte[], Version>> changed =
-        changes.byKey().entrySet().iterator();
+    private final StateMerge.SortedRows changes;
     private @Nullable KeyVersion row;
     private @Nullable KeyVersion change;
 
-    Wanted(StateMerge.SortedRows rows) {
+    Wanted(StateMerge.SortedRows rows, StateMerge.SortedRows changes) {
       this.rows = rows;
-      this.row = nextRow();
-      this.change = nextChange();
+      this.changes = changes;
+      this.row = rows.next();
+      this.change = changes.next();
     }
 
     @Override
@@ -195,28 +189,16 @@ final class InPlaceRestore {
       int order =
           saved == null ? 1 : later == null ? -1 : Arrays.compareUnsigned(saved.key(), later.key());
       if (order <= 0) {
-        row = nextRow();
+        row = rows.next();
       }
       if (order >= 0) {
-        change = nextChange();
+        change = changes.next();
       }
-      return order < 0 ? saved : later;
-    }
-
-    private @Nullable KeyVersion nextRow() {
-      KeyVersion found = rows.next();
+      KeyVersion found = order < 0 ? saved : later;
       if (found != null) {
         reader.copied.increment();
       }
       return found;
-    }
-
-    private @Nullable KeyVersion nextChange() {
-      if (!changed.hasNext()) {
-        return null;
-      }
-      Map.Entry<byte[], Version> found = changed.next();
-      return new KeyVersion(found.getKey(), found.getValue());
     }
   }
 
@@ -238,8 +220,11 @@ final class InPlaceRestore {
   }
 
   private static boolean isAlike(Version wanted, Version stored) {
+    // An archived change with a lease has no value here.
+    boolean isSameLeased =
+        wanted.leaseId() != 0 && wanted.visibleRevision() == stored.visibleRevision();
     return !wanted.isDeleted()
-        && Arrays.equals(wanted.value(), stored.value())
+        && (isSameLeased || Arrays.equals(wanted.value(), stored.value()))
         && wanted.expires() == stored.expires()
         && wanted.leaseId() == stored.leaseId();
   }

@@ -63,10 +63,6 @@ final class RestoreTargets {
     }
   }
 
-  boolean isEmpty() {
-    return targets.isEmpty();
-  }
-
   /** The group's routes of the restored tenants. */
   Stream<ShardRangeRecord> routes() {
     return targets.values().stream().flatMap(target -> target.routes().stream());
@@ -144,6 +140,10 @@ final class RestoreTargets {
         : StoreKeys.rowsOf(before, 0, target.shardsBefore() - 1).stream();
   }
 
+  private static boolean isLeftAlone(Target target, byte[] key) {
+    return EtcdTenants.isCompactionKey(key) && EtcdTenants.isServed(target.tenant());
+  }
+
   /**
    * Returns the destination of a key or a kept version, or empty if this group does not restore it.
    */
@@ -152,7 +152,7 @@ final class RestoreTargets {
     byte[] key = isKept ? KeptRow.read(name).key() : name;
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
     if (target == null
-        || (isKept && kind.isInPlace())
+        || (kind.isInPlace() && (isKept || isLeftAlone(target, key)))
         || !UnsafeByteOperations.unsafeWrap(key).startsWith(work.getPrefix())) {
       return Optional.empty();
     }

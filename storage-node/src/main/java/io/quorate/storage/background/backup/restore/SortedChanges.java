@@ -1,8 +1,11 @@
 package io.quorate.storage.background.backup.restore;
 
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -11,7 +14,7 @@ final class SortedChanges {
   /** Memory overhead of a change, beyond its key and value. */
   private static final int CHANGE_BYTES = 160;
 
-  private final SortedMap<byte[], Version> changes = new TreeMap<>(Arrays::compareUnsigned);
+  private final NavigableMap<byte[], Version> changes = new TreeMap<>(Arrays::compareUnsigned);
   private long bytes;
 
   void add(byte[] storeKey, Version version) {
@@ -25,6 +28,23 @@ final class SortedChanges {
   /** The approximate size in memory. */
   long bytes() {
     return bytes;
+  }
+
+  int size() {
+    return changes.size();
+  }
+
+  KeyVersion removeFirst() {
+    return removed(changes.pollFirstEntry());
+  }
+
+  KeyVersion removeLast() {
+    return removed(changes.pollLastEntry());
+  }
+
+  private KeyVersion removed(Map.Entry<byte[], Version> change) {
+    bytes -= CHANGE_BYTES + change.getKey().length + change.getValue().value().length;
+    return new KeyVersion(change.getKey(), change.getValue());
   }
 
   SortedMap<byte[], Version> byKey() {

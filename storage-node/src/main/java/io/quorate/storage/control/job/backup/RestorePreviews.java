@@ -13,6 +13,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
@@ -219,20 +220,22 @@ public final class RestorePreviews implements Service {
 
   /** By group, the routes that the restore writes to, and their tenants. */
   private static Map<String, CatalogView.Builder> routing(BackupWork work, CatalogView view) {
-    Map<Integer, Integer> shards =
+    Map<Integer, TenantRecord> tenants =
         view.getTenantsList().stream()
-            .collect(Collectors.toMap(TenantRecord::getTenantId, TenantRecord::getShards));
+            .collect(Collectors.toMap(TenantRecord::getTenantId, tenant -> tenant));
     Map<String, CatalogView.Builder> byGroup = new TreeMap<>();
     for (ShardRangeRecord route : ShardScopes.narrow(view, work).getRoutesList()) {
       int tenantId = route.getTenantId();
       if (!work.getGroup().isEmpty() || tenantId == work.getTenant().getTenantId()) {
+        TenantRecord tenant = tenants.getOrDefault(tenantId, TenantRecord.getDefaultInstance());
         byGroup
             .computeIfAbsent(route.getGroupId(), any -> CatalogView.newBuilder())
             .addRoutes(route)
             .addTenants(
                 TenantRecord.newBuilder()
                     .setTenantId(tenantId)
-                    .setShards(shards.getOrDefault(tenantId, 0)));
+                    .setShards(tenant.getShards())
+                    .setEtcd(EtcdTenants.isServed(tenant)));
       }
     }
     return byGroup;

@@ -25,7 +25,6 @@ import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.check.ArchiveCheck;
 import io.quorate.storage.background.backup.replay.PointInTime;
-import io.quorate.storage.background.backup.restore.BackupReader;
 import io.quorate.storage.background.backup.restore.RestoredCatalog;
 import io.quorate.storage.background.backup.store.BackupContents;
 import io.quorate.storage.background.backup.store.BackupCuts;
@@ -37,7 +36,6 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
@@ -182,11 +180,6 @@ public record RestoreStart(
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
     BackupWork found = reaching(work, target.cut());
     result.putAllRevisions(found.getRevisionsMap());
-    if (work.getUntilMs() != 0 && kind.isInPlace()) {
-
-      new BackupReader(store, meta, found, throttle, cancelled, new LongAdder(), 0)
-          .requireFewChanges(view);
-    }
     if (kind.createsOneTenant() && FormatLevel.AUTHORS.isActiveIn(view)) {
       List<VersionRuleInfo> rules = BackupTenants.source(backup, work.getSource()).keepVersions();
       result.addAllVersionRules(VersionRuleRecords.checked(VersionRuleRecords.records(rules)));
