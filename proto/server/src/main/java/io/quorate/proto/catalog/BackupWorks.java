@@ -43,6 +43,9 @@ public final class BackupWorks {
    * previous phase, and older nodes omit the backup id.
    */
   public static boolean isOf(BackupStep step, BackupWorkOrBuilder work) {
+    if (step.getCommitting() != work.getCommitting()) {
+      return false;
+    }
     return step.getBackupId().equals(work.getBackupId())
         || (step.getBackupId().isEmpty() && !work.getOverwrite());
   }

@@ -84,10 +84,16 @@ public final class RevertWorks {
   public static boolean awaits(RevertWorkOrBuilder work, RevertStep step) {
     return step.getWriting() == work.getWriting()
         && step.getAtomic() == work.getAtomic()
+        && step.getCommitting() == work.getCommitting()
         && step.getFallenBack() == hasFallenBack(work.getScope())
         && step.getEpoch() == work.getHandover().getEpoch()
         && (work.getGroupsList().contains(step.getGroupId())
             || (!work.getWriting() && !step.getError().isEmpty()));
+  }
+
+  /** Whether a revert writes within a pause of its tenant, and has not decided to commit it. */
+  public static boolean writesInPause(RevertWorkOrBuilder work) {
+    return work.getWriting() && work.getPauses() && !work.getAtomic() && !work.getCommitting();
   }
 
   /** Whether a revert began with the history, and now reads the kept versions instead. */

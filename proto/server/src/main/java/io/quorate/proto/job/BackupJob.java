@@ -152,6 +152,12 @@ public record BackupJob(JobRecord record) implements Job {
     if (isAtMeta(work)) {
       report.progress = work.getRestore() ? "verifying the backup" : "completing the backup";
     }
+    if (work.getCommitting()) {
+      report.progress = "ending the tenant's pause in " + groupIds;
+      return;
+    } else if (work.getPauses() && !isAtMeta(work)) {
+      report.progress += "; the tenant is paused while they are written";
+    }
     report.transfer = transfer(cluster.observation());
   }
 

@@ -51,7 +51,9 @@ public record RevertJob(JobRecord record) implements Job {
     JobReport report = new JobReport(record, "Revert keys of " + record.getActor().getTenant());
     report.tenant = record.getActor().getTenant();
     report.progress = work.getGroupsCount() == 0 ? null : progress(work);
-    if (work.getWriting() && record.getCancelledAtMs() > 0) {
+    if (RevertWorks.writesInPause(work) && record.getCancelledAtMs() > 0) {
+      report.warning = "the revert was cancelled, and the tenant keeps its earlier keys";
+    } else if (work.getWriting() && record.getCancelledAtMs() > 0) {
       report.warning =
           "the revert was cancelled while it was writing, so it may have reverted only some keys";
     } else if (work.getWriting() && work.getGroupsCount() == 0) {
@@ -82,6 +84,12 @@ public record RevertJob(JobRecord record) implements Job {
   private static String progress(RevertWork work) {
     String groupIds = String.join(", ", work.getGroupsList());
     long keys = work.getPlanned().getRestored() + work.getPlanned().getDeleted();
+    if (work.getCommitting()) {
+      return "ending the tenant's pause in " + groupIds;
+    } else if (RevertWorks.writesInPause(work)) {
+      return "reverting %s keys in %s; the tenant is paused while they are written"
+          .formatted(keys, groupIds);
+    }
     return work.getWriting()
         ? "reverting %s %s; waiting for %s".formatted(keys, keys == 1 ? "key" : "keys", groupIds)
         : "finding the keys to revert; waiting for " + groupIds;

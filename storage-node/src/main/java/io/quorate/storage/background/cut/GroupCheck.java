@@ -8,12 +8,14 @@ import io.quorate.internal.v1.TxnRecord;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.TenantChanges;
+import io.quorate.storage.data.apply.state.TenantPause;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.mvcc.RevisionException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Round two in one group: compares its applied state with the revision of round one. The result
@@ -47,6 +49,7 @@ record GroupCheck(
     Set<Integer> committing = new TreeSet<>(open.keySet());
     committing.removeAll(request.getMayExclude() ? stuckMs.keySet() : Set.of());
     committing.addAll(committed);
+    committing.addAll(pausedSince(machine, revision, tenantId));
     RoundReply.Builder verdict = RoundReply.newBuilder().putAllStuckTenants(stuckMs);
     if (isKnown && request.getMayExcludeBusy()) {
       verdict.addAllBusyTenants(written).addAllBusyTenants(committing);
@@ -59,8 +62,28 @@ record GroupCheck(
     Optional<GroupActivity> activity =
         Optional.ofNullable(request.getPreviousRevisionsMap().get(groupId))
             .filter(previous -> previous <= revision)
-            .flatMap(previous -> activity(changes, previous, open.keySet()));
+            .flatMap(
+                previous -> {
+                  Set<Integer> unfinished = pausedSince(machine, previous, 0);
+                  unfinished.addAll(open.keySet());
+                  return activity(changes, previous, unfinished);
+                });
     return new GroupCheck(groupId, revision, verdict.build(), activity);
+  }
+
+  /**
+   * A job's pause counts as a transaction that is applied in part.
+   *
+   * @param tenantId 0 for all tenants
+   */
+  private static Set<Integer> pausedSince(GroupStateMachine machine, long revision, int tenantId) {
+    return machine
+        .ownership()
+        .pauses()
+        .filter(pause -> pause.reachesPast(revision))
+        .map(TenantPause::tenantId)
+        .filter(paused -> tenantId == 0 || paused == tenantId)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static Optional<GroupActivity> activity(

@@ -35,6 +35,7 @@ import io.quorate.storage.control.job.revert.RevertHolds;
 import io.quorate.storage.control.job.revert.RevertService;
 import io.quorate.storage.control.job.revert.RevertSteps;
 import io.quorate.storage.control.job.step.JobHistory;
+import io.quorate.storage.control.job.step.PauseKeeper;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.quota.UsageLedger;
@@ -60,6 +61,7 @@ public final class NodeBackups {
   private final RevertSteps reverts;
   private final RestorePreviews previews;
   private final JobHistory history;
+  private final PauseKeeper pauses;
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
   private final CopyOrigin origin;
@@ -130,6 +132,7 @@ public final class NodeBackups {
     this.tests = new BackupTestSteps(store, surveyor.cache(), restores, stopping);
     RevertHolds revertHolds = new RevertHolds(() -> config.get().raft().historyMs());
     this.history = new JobHistory(new BackupHolds(), revertHolds);
+    this.pauses = new PauseKeeper(restores, stopping);
     this.reverts =
         new RevertSteps(
             restores,
@@ -185,6 +188,7 @@ public final class NodeBackups {
   /** Runs the steps of jobs for a local replica, and archives its changes. */
   public void tick(Group group, CatalogView view) {
     history.tick(group, view);
+    pauses.tick(group, view);
     reverts.tick(group, view);
     steps.tick(group, view);
     tests.tick(group, view);
@@ -252,6 +256,13 @@ public final class NodeBackups {
               view -> findings.addAll(BackupFindings.ofCatalog(view, intervalMs > 0, nowMs)));
     }
     findings.addAll(surveyor.findings());
+    feed.current()
+        .ifPresent(
+            view ->
+                view.getGroupsList().stream()
+                    .flatMap(record -> groups.led(record.getGroupId()).stream())
+                    .flatMap(group -> PauseKeeper.findings(group, view))
+                    .forEach(findings::add));
     return findings;
   }
 
@@ -261,6 +272,7 @@ public final class NodeBackups {
     surveyor.stop();
     statusRequests.stop();
     reverts.stop();
+    pauses.stop();
     previews.stop();
     archiver.stop();
     monitor.stop();

@@ -37,6 +37,7 @@ import io.quorate.storage.data.apply.write.KeyWriter;
 import io.quorate.storage.data.apply.write.LeaseTable;
 import io.quorate.storage.data.apply.write.MoveTable;
 import io.quorate.storage.data.apply.write.OwnershipRecords;
+import io.quorate.storage.data.apply.write.PauseTable;
 import io.quorate.storage.data.apply.write.PurgeTable;
 import io.quorate.storage.data.apply.write.TenantRemoval;
 import io.quorate.storage.data.apply.write.TenantRevisions;
@@ -77,6 +78,7 @@ final class Applier {
   private final LeaseHandover movedLeases;
   private final TenantRemoval removal;
   private final PurgeTable purges;
+  private final PauseTable pauses;
   private final TimeMarkWriter marks;
   private final TenantRevisions tenants;
   private final TxnApplier transactions;
@@ -114,12 +116,14 @@ final class Applier {
     this.movedLeases = new LeaseHandover(store, writer, leases);
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.purges = new PurgeTable(store, writer);
+    this.pauses = new PauseTable(store, writer, tenants);
     this.marks = new TimeMarkWriter(writer);
     this.transactions =
         new TxnApplier(
             store, writer, leases, requests, tenants, droppedParts, this::compactRevision);
     this.holds = StoredHolds.read(store);
-    this.ownership = OwnershipRecords.read(store).withMoves(moves.written());
+    this.ownership =
+        OwnershipRecords.read(store).withMoves(moves.written()).withPauses(pauses.records());
     Position position = store.position();
     this.appliedIndex = position.appliedIndex();
     this.appliedTerm = position.appliedTerm();
@@ -287,6 +291,7 @@ final class Applier {
       }
       case COMPACT_KEYSPACE -> compact((Command.CompactKeyspace) command);
       case ERASE -> erase((Command.Erase) command);
+      case PAUSE -> pause((Command.Pause) command);
       case LIMIT_DELETIONS -> CommandResult.DONE;
       case CHECKPOINT -> {
         long checksum = writer.stateChecksum(position());
@@ -303,6 +308,10 @@ final class Applier {
     }
     if (!ownership.accepts(operation)) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
+    }
+    ErrorCode paused = ownership.pause(operation.tenantId()).refusal(operation, context);
+    if (paused != null) {
+      return new Outcome.Refused(paused);
     }
     if (operation.plain() instanceof Operation.TransactShards several
         && !ownership.ownsAll(several.tenantId(), several.shards(), several.epoch())) {
@@ -402,7 +411,9 @@ final class Applier {
   }
 
   private boolean isByHolder(Operation deletion) {
-    if (context.kind() == WriteContext.Kind.CHANGE) {
+    if (ownership.pause(deletion.tenantId()).isActive()) {
+      return true;
+    } else if (context.kind() == WriteContext.Kind.CHANGE) {
       Author author = context.author();
       return author != null && holds.byJob().containsKey(author.jobId());
     }
@@ -564,6 +575,8 @@ final class Applier {
       }
       tenants.remove(writer, remove.tenantId(), revision);
       removeMove(remove.tenantId());
+      pauses.remove(remove.tenantId(), revision);
+      ownership = ownership.withPauses(pauses.records());
       transactions.removeTenant(remove.tenantId(), revision);
       ownership = removal.step(remove.tenantId(), remove.limit(), ownership, revision);
     }
@@ -605,6 +618,8 @@ final class Applier {
         requests.forgetOutcomesAfter(raise.certainUpTo(), revision);
       }
       tenants.raised(writer, revision);
+      pauses.recovered(revision);
+      ownership = ownership.withPauses(pauses.records());
       compactRevision = revision;
     }
     return CommandResult.DONE;
@@ -620,6 +635,19 @@ final class Applier {
                 ownership = changed;
                 revision++;
               });
+    }
+    return CommandResult.DONE;
+  }
+
+  private CommandResult pause(Command.Pause pause) {
+    if (pauses.apply(pause, ownership, holds, position())) {
+      revision++;
+      ownership = ownership.withPauses(pauses.records());
+      if (pause.step() == Command.Pause.Step.COMMIT_AND_COMPACT) {
+        var unused =
+            revise(
+                new Operation.Revise(pause.tenantId(), 0, 0, Operation.Revise.Action.COMPACT, 0));
+      }
     }
     return CommandResult.DONE;
   }

@@ -379,6 +379,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         if (MoveRun.pauses(step) || step.hasResolveSource() || step.hasResolveTarget()) {
           listener.rerouted(step.getMove().getTenantId());
         }
+      } else if (command instanceof Command.Pause pause) {
+        listener.rerouted(pause.tenantId());
       }
     }
   }

@@ -35,7 +35,8 @@ public sealed interface Command {
     MOVE(10),
     COMMIT_STEP(11),
     ERASE(12),
-    LIMIT_DELETIONS(13);
+    LIMIT_DELETIONS(13),
+    PAUSE(14);
 
     private static final Kind[] ALL = values();
 
@@ -67,7 +68,8 @@ public sealed interface Command {
           RAISE_REVISION,
           COMPACT_KEYSPACE,
           ERASE,
-          LIMIT_DELETIONS ->
+          LIMIT_DELETIONS,
+          PAUSE ->
           false;
     };
   }
@@ -173,6 +175,53 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.COMMIT_STEP;
+    }
+  }
+
+  /**
+   * A step of a job's pause of a tenant with one shard. It needs the format level {@code FLEET}.
+   *
+   * @param catalogRevision for {@link Step#BEGIN}, one at which the job was running; else 0
+   */
+  record Pause(Step step, int tenantId, long jobId, long catalogRevision) implements Command {
+    /** The steps, with their codes in the log. */
+    public enum Step {
+      BEGIN(1),
+      /** Ends the pause with the job's writes. The history before the pause stays readable. */
+      COMMIT(2),
+      /** As {@link #COMMIT}, and compacts the tenant. */
+      COMMIT_AND_COMPACT(3),
+      /** Rejects the job's further writes, so that the leader can undo the earlier ones. */
+      ROLL_BACK(4),
+      END_ROLLBACK(5);
+
+      final int code;
+
+      Step(int code) {
+        this.code = code;
+      }
+
+      static Step ofCode(int code) {
+        if (code < 1 || code > values().length) {
+          throw new MalformedException("unknown step of a pause " + code);
+        }
+        return values()[code - 1];
+      }
+    }
+
+    public Pause {
+      if (tenantId < 1 || jobId < 1 || catalogRevision < 0) {
+        throw new IllegalArgumentException("a pause of tenant " + tenantId + " by job " + jobId);
+      }
+    }
+
+    public Pause(Step step, int tenantId, long jobId) {
+      this(step, tenantId, jobId, 0);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.PAUSE;
     }
   }
 

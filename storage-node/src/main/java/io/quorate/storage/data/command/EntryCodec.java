@@ -33,6 +33,7 @@ import java.util.List;
  * commit    (11) = the protobuf message CommitCommand
  * erase     (12) = step:u8
  * limit     (13) = bytes:varint pacedBytes:varint isDiskFull:u8
+ * pause     (14) = step:u8 tenant:varint jobId:varint catalogRevision:varint
  * </pre>
  *
  * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
@@ -91,6 +92,11 @@ public final class EntryCodec {
                 .varint(limit.pacedBytes())
                 .u8(limit.isDiskFull() ? 1 : 0);
           }
+          case PAUSE -> {
+            Command.Pause pause = (Command.Pause) command;
+            out.u8(pause.step().code).varint(pause.tenantId());
+            yield out.varint(pause.jobId()).varint(pause.catalogRevision());
+          }
           case COMPACT -> out.varint(((Command.Compact) command).revision());
           case COMPACT_KEYSPACE -> {
             Command.CompactKeyspace compact = (Command.CompactKeyspace) command;
@@ -129,6 +135,12 @@ public final class EntryCodec {
             case COMMIT_STEP -> Command.CommitStep.of(CommitCommand.parseFrom(in.rest()));
             case ERASE -> new Command.Erase(Command.Erase.Step.ofCode(in.u8()));
             case LIMIT_DELETIONS -> new Command.LimitDeletions(in.varint(), in.varint(), in.flag());
+            case PAUSE ->
+                new Command.Pause(
+                    Command.Pause.Step.ofCode(in.u8()),
+                    in.boundedVarint("tenant", Integer.MAX_VALUE),
+                    in.varint(),
+                    in.varint());
             case COMPACT -> new Command.Compact(in.varint());
             case COMPACT_KEYSPACE -> new Command.CompactKeyspace(in.varint(), in.varint());
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());

@@ -153,7 +153,7 @@ final class ReadExecutor {
     // This comes first, because a revision of another group means nothing here.
     for (int shard : ReadRoutes.shards(operation)) {
       if (!view.ownership().serves(operation, shard)) {
-        return refused(ErrorCode.STALE_EPOCH, "shard " + shard);
+        return ChangePages.notServed(view, operation.tenantId(), shard);
       }
     }
     Position position = view.position();
@@ -190,7 +190,12 @@ final class ReadExecutor {
               windows.oldestReadable(view, operation.tenantId(), Math.max(wanted, compact)));
       revision = history.retained(wanted, oldest);
       long ownCompact = isContinued ? 0 : history.record().compactRevision();
-      if (revision == RevisionHistory.COMPACTED || wanted < ownCompact) {
+      if (revision == RevisionHistory.COMPACTED && wanted >= Math.max(oldest, ownCompact)) {
+        return refused(
+            ErrorCode.REVISION_COMPACTED,
+            "revision %s lies within the writes of a restore or a revert; read before or after that job"
+                .formatted(wanted));
+      } else if (revision == RevisionHistory.COMPACTED || wanted < ownCompact) {
         boolean isAtFormerOwner =
             wanted >= ownCompact
                 && oldest

@@ -10,6 +10,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.state.RevisionHistory;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.TenantPause;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.data.mvcc.MvccStore.ChangePage;
@@ -49,6 +50,11 @@ public final class ChangePages {
     if (refused != null) {
       return refused;
     }
+    // The changes of a pause would show its partial states. Its last revision has none.
+    long pausedUpTo = view.ownership().pause(request.tenantId()).reloadRevision() - 1;
+    if (after < pausedUpTo) {
+      return new ReadResult.Compacted(after, pausedUpTo);
+    }
     RevisionHistory history = RevisionHistory.of(view, request.tenantId());
     if (history.record().isTracked() && after >= history.current()) {
       return new ReadResult.Changed(Math.max(after, view.position().revision()), List.of());
@@ -64,7 +70,7 @@ public final class ChangePages {
     long from;
     try {
       long oldest = view.oldestRevision(request);
-      long retained = history.retained(after, oldest);
+      long retained = history.retained(after == pausedUpTo ? after + 1 : after, oldest);
       if (retained == RevisionHistory.COMPACTED
           && history.record().isTracked()
           && after >= compactedUpTo
@@ -186,10 +192,20 @@ public final class ChangePages {
             .formatted(Long.toUnsignedString(revision), present.revision()));
   }
 
+  /** The error for a shard that the group does not serve now. */
+  public static ReadResult notServed(StateView view, int tenantId, int shard) {
+    TenantPause pause = view.ownership().pause(tenantId);
+    return new ReadResult.Refused(
+        ErrorCode.STALE_EPOCH,
+        pause.isActive()
+            ? "the tenant is paused while job %s restores its keys; retry".formatted(pause.jobId())
+            : "shard " + shard);
+  }
+
   private static @Nullable ReadResult refusal(StateView view, ReadOperation.Changes request) {
     for (int shard : request.shards()) {
       if (!view.ownership().serves(request, shard)) {
-        return new ReadResult.Refused(ErrorCode.STALE_EPOCH, "shard " + shard);
+        return notServed(view, request.tenantId(), shard);
       }
     }
     return null;

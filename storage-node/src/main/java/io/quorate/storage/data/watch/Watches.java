@@ -335,6 +335,10 @@ public final class Watches {
           ReadResult result =
               ChangePages.read(
                   view, request, scannedUpTo, windows.get(), nowMs.applyAsLong(view.position()));
+          int tenantId = request.tenantId();
+          if (!machine.ownership().pause(tenantId).equals(view.ownership().pause(tenantId))) {
+            continue; // The page may be newer than the view, and have writes of the pause.
+          }
           if (!(result instanceof ReadResult.Changed changed)
               || !changed.isEmpty()
               || request.waitMs() == 0) {

@@ -132,6 +132,11 @@ class EntryCodecTest {
     samples.put(
         "erase",
         Arrays.stream(Command.Erase.Step.values()).<Command>map(Command.Erase::new).toList());
+    samples.put(
+        "pause",
+        Arrays.stream(Command.Pause.Step.values())
+            .<Command>map(step -> new Command.Pause(step, 7, 300, 9))
+            .toList());
     return samples;
   }
 

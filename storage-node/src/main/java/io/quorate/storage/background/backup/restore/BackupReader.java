@@ -14,6 +14,7 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.storage.background.backup.replay.ArchiveReplay;
+import io.quorate.storage.background.backup.rows.JobPause;
 import io.quorate.storage.background.backup.rows.WriteBatch;
 import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
 import io.quorate.storage.background.backup.store.BackupCuts;
@@ -87,9 +88,17 @@ public final class BackupReader {
       return;
     }
     batch.recordAs(job, catalog);
+    if (work.getPauses()) {
+      batch.writeWithin(
+          new JobPause(group, work.getTenant().getTenantId(), job.getJobId()), catalog);
+    }
     var inPlace = new InPlaceRestore(this, targets, backup, group.groupId(), savedRevision);
     store.run(() -> inPlace.run(targets.ranges(), FormatLevel.UNDO.isActiveIn(catalog)));
-    compact(targets.etcdTenants(catalog).filter(this::isTracked));
+    if (work.getPauses()) {
+      batch.flush();
+    } else {
+      compact(targets.etcdTenants(catalog).filter(this::isTracked));
+    }
   }
 
   /** Finds what an in-place restore would change in this group now, and writes nothing. */

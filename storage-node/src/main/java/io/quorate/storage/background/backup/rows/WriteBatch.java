@@ -13,15 +13,19 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Operation.Ingest.Mode;
 import io.quorate.proto.op.SortedBlock;
+import io.quorate.proto.op.VersionRules;
 import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.TenantPause;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +59,20 @@ public final class WriteBatch {
 
   private static final int KEYS_BETWEEN_CANCEL_CHECKS = 20;
 
+  /** The heap for the batches that wait for a pause. Any further keys are compared during it. */
+  private static final int MAX_WAITING_BYTES = 16 << 20;
+
+  private static final int WAITING_ROW_BYTES = 64;
+
+  /** The name of a user of another tenant, so that no user of the tenant can have it. */
+  private static final String ROLLBACK_AUTHOR = "system/rollback";
+
   /** A shard of the store that keys are restored to, with the routing epoch. */
   public record Destination(int tenantId, int shard, long epoch) {}
 
   private record BlockId(Destination destination, Mode mode) {}
+
+  private record Batch(List<Command.Data> writes, int bytes) {}
 
   /** A block that still takes rows. */
   private static final class OpenBlock {
@@ -105,6 +119,17 @@ public final class WriteBatch {
   private SortedBlock.Builder firstRows = new SortedBlock.Builder(0);
 
   private IntFunction<WriteContext> contexts = tenantId -> WriteContext.NONE;
+  private final Deque<Batch> waiting = new ArrayDeque<>();
+  private int waitingBytes;
+
+  /**
+   * Begins the pause that the writes wait for, and returns its token; null if they need not wait.
+   */
+  private @Nullable LongSupplier beginPause;
+
+  /** The token of the pause within which the keys are written; 0 if there is none. */
+  private long token;
+
   private boolean isCopy;
 
   private boolean usesBlocks;
@@ -136,6 +161,22 @@ public final class WriteBatch {
    */
   public void recordAs(JobRecord job, CatalogView catalog) {
     contexts = contextsOf(job, catalog);
+  }
+
+  /**
+   * Makes the writes those of a pause, which begins as late as memory allows, and at the first
+   * {@link #flush} at the latest. To be called before the first write.
+   */
+  public void writeWithin(JobPause pause, CatalogView catalog) {
+    beginPause = () -> pause.begin(catalog.getRevision());
+  }
+
+  /** Makes the writes those of a pause's rollback. To be called before the first write. */
+  void rollBack(TenantPause pause) {
+    WriteContext context =
+        WriteContext.change(new Author(ROLLBACK_AUTHOR, "", pause.jobId()), VersionRules.NONE);
+    contexts = tenantId -> context;
+    token = pause.token();
   }
 
   /** The context of a job's changes, by tenant. */
@@ -290,6 +331,7 @@ public final class WriteBatch {
     if (rows > 0) {
       send();
     }
+    sendWaiting();
     window.drain();
   }
 
@@ -298,16 +340,39 @@ public final class WriteBatch {
     return window.failedConditions();
   }
 
+  private void sendWaiting() {
+    if (beginPause != null) {
+      BackupStore.throwIfCancelled(cancelled);
+      token = beginPause.getAsLong();
+      beginPause = null;
+    }
+    while (!waiting.isEmpty()) {
+      Batch next = waiting.removeFirst();
+      window.send(token == 0 ? next.writes() : withToken(next.writes()), next.bytes());
+      if (throttle.isGivingWay()) {
+        window.drain();
+      }
+      throttle.passReplicated(next.bytes(), cancelled);
+    }
+    waitingBytes = 0;
+  }
+
+  private List<Command.Data> withToken(List<Command.Data> writes) {
+    return writes.stream()
+        .map(write -> new Command.Data(write.operation().withEpoch(token), write.context()))
+        .toList();
+  }
+
   private void send() {
     List<Command.Data> writes = new ArrayList<>(singles);
     blocks.values().forEach(block -> writes.add(write(block.id.destination(), block.build())));
-    window.send(writes, bytes);
-    boolean givesWay = throttle.isGivingWay();
-    if (givesWay) {
-      window.drain();
+    waiting.addLast(new Batch(writes, bytes));
+    waitingBytes += bytes + rows * WAITING_ROW_BYTES;
+    if (beginPause == null || waitingBytes >= MAX_WAITING_BYTES) {
+      sendWaiting();
     }
-    throttle.passReplicated(bytes, cancelled);
-    fullRows = Math.min(fullRows + FIRST_ROWS, givesWay ? MAX_ROWS_GIVING_WAY : MAX_ROWS);
+    fullRows =
+        Math.min(fullRows + FIRST_ROWS, throttle.isGivingWay() ? MAX_ROWS_GIVING_WAY : MAX_ROWS);
     singles.clear();
     blocks.clear();
     lastBlock = null;

@@ -74,6 +74,8 @@ public record BackupCopier(
                 .complete(job, group, catalog));
       } else {
         result.setPart(writer.write(work, group, view));
+        result.setTracked(
+            group.machine().tenantRevision(work.getTenant().getTenantId()).isTracked());
       }
       return;
     }

@@ -23,8 +23,10 @@ import io.quorate.storage.control.admin.tenant.TenantLifecycle;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.AffectedTenants.Affected;
+import io.quorate.storage.control.job.Deadline;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
+import io.quorate.storage.control.job.step.PauseRule;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,6 +78,17 @@ public final class BackupJobs implements JobKind {
   @Override
   public boolean hasWork(JobRecord job) {
     return BackupWorks.current(job).getGroupsCount() > 0;
+  }
+
+  /** The group may have committed already. */
+  @Override
+  public boolean mayCancel(JobRecord job, long nowMs) {
+    return !job.getOverwrite().getCommitting() && JobKind.super.mayCancel(job, nowMs);
+  }
+
+  @Override
+  public Optional<Deadline> deadline(JobRecord job) {
+    return job.getOverwrite().getCommitting() ? Optional.empty() : JobKind.super.deadline(job);
   }
 
   /** A node copies one group at a time, so a step that is queued there shares its progress. */
@@ -165,7 +178,17 @@ public final class BackupJobs implements JobKind {
     }
     List<String> others = Memberships.without(work.getGroupsList(), step.getGroupId());
     boolean isOver = others.equals(List.of(BackupWorks.NEWER)) && !job.hasOverwrite();
-    work.clearGroups().addAllGroups(isOver ? List.of() : others);
+    boolean awaitsCommit = others.isEmpty() && work.getPauses() && !work.getCommitting();
+    if (awaitsCommit) {
+      work.setCommitting(true);
+    } else {
+      work.clearGroups().addAllGroups(isOver ? List.of() : others);
+    }
+    if (job.hasOverwrite()
+        && PauseRule.pauses(
+            work.getTenant(), step.getTracked(), job.getOverwrite().getOnline(), catalog)) {
+      job.getOverwriteBuilder().setPauses(true);
+    }
     if (step.hasPart()) {
       work.addParts(step.getPart());
     }
@@ -199,7 +222,7 @@ public final class BackupJobs implements JobKind {
         warn(step.getWarning(), job);
       }
     }
-    if (others.isEmpty()) {
+    if (others.isEmpty() && !awaitsCommit) {
       finish(work, catalog);
     }
   }
@@ -285,8 +308,11 @@ public final class BackupJobs implements JobKind {
     if (!job.hasOverwrite() || job.getOverwrite().getGroupsList().contains(CatalogKeys.GROUP)) {
       return;
     }
+    boolean isRolledBack = job.getOverwrite().getPauses() && !job.getOverwrite().getCommitting();
     String warning =
-        "some keys may be replaced already: restore again, or undo it by restoring backup %s in place"
+        (isRolledBack
+                ? "the tenant keeps its earlier keys, unless a recovery or a full disk has dropped its group's history; backup %s has them too"
+                : "some keys may be replaced already: restore again, or undo it by restoring backup %s in place")
             .formatted(job.getBackup().getBackupId());
     if (job.getError().isEmpty()) {
       warn(warning, job);

@@ -11,7 +11,9 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.rows.JobPause;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.control.job.step.PauseKeeper;
 import io.quorate.storage.control.job.step.StepRunner;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.RevisionException;
@@ -27,6 +29,9 @@ import java.util.function.LongSupplier;
 public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> {
   /** Transient failures are retried until there has been no progress for this long. */
   private static final long MAX_STALL_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+  /** The same while the job has paused its tenant. */
+  private static final long MAX_PAUSED_STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** How long a restore waits for the archive to reach its time, and how often it checks. */
   private static final long ARCHIVE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -66,7 +71,9 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
         work.getRestore()
             ? isMeta || !groups.contains(CatalogKeys.GROUP)
             : !isMeta || groups.size() == 1;
-    return groups.contains(groupId) && isNext ? Optional.of(work.getBackupId()) : Optional.empty();
+    return groups.contains(groupId) && isNext
+        ? Optional.of(work.getBackupId() + (work.getCommitting() ? "-commit" : ""))
+        : Optional.empty();
   }
 
   @Override
@@ -101,6 +108,7 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
               .setJobId(job.getJobId())
               .setBackupId(work.getBackupId())
               .setGroupId(groupId)
+              .setCommitting(work.getCommitting())
               .build();
       progress = new StepProgress(StepProgress.sizeOf(work, group, view), nowNanos);
       startedNanos = nowNanos;
@@ -113,6 +121,10 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
 
     @Override
     protected Optional<BackupStep> attempt(BooleanSupplier cancelled) {
+      if (emptyResult.getCommitting()) {
+        pause().commit(PauseKeeper.commitOf(job));
+        return Optional.of(emptyResult);
+      }
       if (nanoTime.getAsLong() - startedNanos < ARCHIVE_WAIT_NANOS
           && copier.awaitsArchive(group, job, view)) {
         attemptAt(nanoTime.getAsLong() + ARCHIVE_POLL_NANOS);
@@ -121,6 +133,15 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
       BackupStep.Builder result = emptyResult.toBuilder();
       copier.copy(group, job, () -> view, BackupSteps.this::priority, cancelled, copied, result);
       return Optional.of(result.setBytes(progress.totalBytes()).build());
+    }
+
+    private JobPause pause() {
+      return new JobPause(group, job.getOverwrite().getTenant().getTenantId(), job.getJobId());
+    }
+
+    @Override
+    protected boolean needsHistory() {
+      return !emptyResult.getCommitting() && super.needsHistory();
     }
 
     @Override
@@ -134,7 +155,8 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
 
     @Override
     protected Retry retry(QuorateException failure) {
-      if (failure.code().retryable()) {
+      if (failure.code().retryable()
+          || (emptyResult.getCommitting() && failure.code() != ErrorCode.CONFLICT)) {
         return Retry.AS_NEW_STEP; // Leadership has moved.
       } else if (mayLackAcceptance(failure)) {
         attemptAt(nanoTime.getAsLong() + KEY_POLL_NANOS);
@@ -148,7 +170,8 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
         mostCopied = reached;
         progressedNanos = nowNanos;
       }
-      if (nowNanos - progressedNanos >= MAX_STALL_NANOS) {
+      if (nowNanos - progressedNanos
+          >= (pause().isActive() ? MAX_PAUSED_STALL_NANOS : MAX_STALL_NANOS)) {
         return Retry.NEVER;
       }
       attemptAt(nowNanos + RETRY_NANOS);

@@ -158,6 +158,7 @@ final class Backups {
             keys.setBackupId(request.getBackupId())
                 .setRestore(true)
                 .setOverwrite(true)
+                .setOnline(request.getOnline())
                 .addGroups(CatalogKeys.GROUP)
                 .setSource(tenant.getName())
                 .setUntilMs(request.getUntilMs())

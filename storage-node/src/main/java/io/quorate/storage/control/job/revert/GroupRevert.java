@@ -16,6 +16,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute;
+import io.quorate.storage.background.backup.rows.JobPause;
 import io.quorate.storage.background.backup.rows.KeyDifference;
 import io.quorate.storage.background.backup.rows.StateMerge;
 import io.quorate.storage.background.backup.rows.WriteBatch;
@@ -84,6 +85,9 @@ public final class GroupRevert {
     this.formerOwners = formerOwners;
     this.batch = new WriteBatch(group, throttle, cancelled, System::nanoTime);
     batch.recordAs(job, catalog);
+    if (RevertWorks.writesInPause(job.getRevert())) {
+      batch.writeWithin(new JobPause(group, scope.getTenantId(), jobId), catalog);
+    }
   }
 
   /** Whether each group of the tenant has a share of this revert. */

@@ -8,6 +8,8 @@ import io.quorate.internal.v1.RevertWork;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.rows.JobPause;
+import io.quorate.storage.control.job.step.PauseKeeper;
 import io.quorate.storage.control.job.step.StepRunner;
 import io.quorate.storage.data.apply.state.StoredHolds.HeldRevision;
 import io.quorate.storage.data.apply.state.Usage;
@@ -55,6 +57,9 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
           ? Optional.of("transaction")
           : Optional.empty();
     }
+    if (work.getCommitting()) {
+      return Optional.of("commit").filter(phase -> RevertWorks.needs(work, groupId));
+    }
     return RevertWorks.needs(work, groupId)
         ? Optional.of(
             (work.getWriting() ? "writing-" : "checking-")
@@ -69,8 +74,11 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
   }
 
   final class Phase extends StepRunner.Step<RevertStep> {
+    private final boolean isCommit;
+
     private Phase(Group group, JobRecord job) {
       super(group, job, nanoTime.getAsLong());
+      isCommit = job.getRevert().getCommitting();
     }
 
     /** Each tenant has a queue, so that no tenant takes all threads. */
@@ -85,11 +93,20 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
     /** A group that has checked its history still needs it to write. */
     @Override
     protected boolean needsHistory() {
-      return !job.getRevert().getWriting() || super.needsHistory();
+      return !job.getRevert().getCommitting()
+          && (!job.getRevert().getWriting() || super.needsHistory());
     }
 
     @Override
     protected Optional<RevertStep> attempt(BooleanSupplier cancelled) {
+      int tenantId = job.getRevert().getScope().getTenantId();
+      if (isCommit) {
+        pause().commit(PauseKeeper.commitOf(job));
+        return Optional.of(emptyResult().build());
+      } else if (group.machine().ownership().pause(tenantId).isActive() && !pause().isActive()) {
+        // Writes that waited for that pause would keep its job from the tenant's queue.
+        throw ErrorCode.UNAVAILABLE.error("the tenant is paused for another job");
+      }
       GroupRevert revert =
           new GroupRevert(
               group,
@@ -108,20 +125,33 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
         return Optional.of(emptyResult().setCounts(revert.write()).build());
       }
       RevertCounts.Builder counts = revert.plan();
-      int tenantId = job.getRevert().getScope().getTenantId();
       // A revert has one shard, or all groups, whose exact usages the job then adds up.
       Usage used =
           revert.coversAllGroups() ? group.machine().usage(tenantId) : usages.of(group, tenantId);
       return Optional.of(
           emptyResult()
               .setCounts(counts.setUsedKeys(used.keys()).setUsedBytes(used.bytes()))
+              .setTracked(group.machine().tenantRevision(tenantId).isTracked())
               .build());
     }
 
-    /** Other failures, such as a full disk, are retried until the job's deadline. */
+    private JobPause pause() {
+      return new JobPause(group, job.getRevert().getScope().getTenantId(), job.getJobId());
+    }
+
+    /**
+     * Other failures, such as a full disk, are retried until the job's deadline, unless they would
+     * prolong a pause.
+     */
     @Override
     protected Retry retry(QuorateException failure) {
-      if (failure.code() == ErrorCode.REVISION_COMPACTED || failure.code() == ErrorCode.NOT_FOUND) {
+      boolean endsPause =
+          isCommit
+              ? failure.code() == ErrorCode.CONFLICT
+              : pause().isActive() && !failure.code().isTransient();
+      if (endsPause
+          || failure.code() == ErrorCode.REVISION_COMPACTED
+          || failure.code() == ErrorCode.NOT_FOUND) {
         return Retry.NEVER;
       }
       attemptAt(nanoTime.getAsLong() + RETRY_NANOS);
@@ -139,6 +169,7 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
           .setGroupId(group.groupId())
           .setWriting(job.getRevert().getWriting())
           .setAtomic(job.getRevert().getAtomic())
+          .setCommitting(isCommit)
           .setFallenBack(RevertWorks.hasFallenBack(job.getRevert().getScope()))
           .setEpoch(job.getRevert().getHandover().getEpoch());
     }

@@ -33,6 +33,7 @@ import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
 import io.quorate.storage.control.job.Jobs;
 import io.quorate.storage.control.job.raise.LostHistory;
+import io.quorate.storage.control.job.step.PauseRule;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -228,8 +229,12 @@ public final class Reverts implements JobKind {
     }
     List<String> others =
         work.getAtomic() ? List.of() : Memberships.without(work.getGroupsList(), step.getGroupId());
-    work.clearGroups().addAllGroups(others);
     add(step.getCounts(), work.getWriting() ? work.getDoneBuilder() : work.getPlannedBuilder());
+    if (RevertWorks.writesInPause(work) && step.getError().isEmpty()) {
+      work.setCommitting(true);
+      return;
+    }
+    work.clearGroups().addAllGroups(others);
     if (!step.getError().isEmpty()) {
       fail(job, step.getError(), "in group %s, %s".formatted(step.getGroupId(), step.getDetail()));
       if (!work.getWriting() && catalog.cluster().getRecoveredAtMs() > job.getStartedAtMs()) {
@@ -238,7 +243,7 @@ public final class Reverts implements JobKind {
                 + step.getDetail());
       }
     } else if (others.isEmpty() && !work.getWriting()) {
-      beginWriting(job, catalog);
+      beginWriting(job, step.getTracked(), catalog);
     }
   }
 
@@ -255,7 +260,8 @@ public final class Reverts implements JobKind {
   }
 
   /** The writes bypass admission control, so the quota is checked once, for all of them. */
-  private static void beginWriting(JobRecord.Builder job, CatalogTransaction catalog) {
+  private static void beginWriting(
+      JobRecord.Builder job, boolean isTracked, CatalogTransaction catalog) {
     RevertWork.Builder work = job.getRevertBuilder();
     RevertCounts plan = work.getPlanned();
     TenantRecord tenant = catalog.tenant(job.getActor().getTenant());
@@ -277,6 +283,9 @@ public final class Reverts implements JobKind {
     } else {
       work.setWriting(true).clearYields().addAllGroups(RevertWorks.owners(work));
       work.setAtomic(RevertTransaction.suits(work));
+      work.setPauses(
+          plan.getRestored() + plan.getDeleted() > 1
+              && PauseRule.pauses(tenant, isTracked, work.getScope().getOnline(), catalog));
       if (plan.getRestored() + plan.getDeleted() > 0) {
         LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
       }
@@ -289,9 +298,16 @@ public final class Reverts implements JobKind {
 
   private static void fail(JobRecord.Builder job, String code, String reason) {
     boolean isWriting = job.getRevert().getWriting();
+    // A rollback needs the history too.
+    boolean isRolledBack =
+        RevertWorks.writesInPause(job.getRevert())
+            && !code.equals(ErrorCode.REVISION_COMPACTED.code());
     job.setResult(code)
         .setError(
-            (isWriting ? "only some keys were reverted: " : "nothing was changed: ") + reason);
+            (isWriting && !isRolledBack
+                    ? "only some keys were reverted: "
+                    : "nothing was changed: ")
+                + reason);
     if (!isWriting) {
       job.getRevertBuilder().clearGroups();
     }
@@ -309,6 +325,9 @@ public final class Reverts implements JobKind {
 
   @Override
   public Optional<Deadline> deadline(JobRecord job) {
+    if (job.getRevert().getCommitting()) {
+      return Optional.empty();
+    }
     String groupIds = String.join(", ", job.getRevert().getGroupsList());
     return Optional.of(
         job.getRevert().getWriting()
@@ -319,10 +338,13 @@ public final class Reverts implements JobKind {
                 "it waited an hour for the groups " + groupIds));
   }
 
-  /** The other groups continue to write after one has failed, and can still be stopped. */
+  /**
+   * The other groups continue to write after one has failed, and can still be stopped. A commit
+   * can't.
+   */
   @Override
   public boolean mayCancel(JobRecord job, long nowMs) {
-    return true;
+    return !job.getRevert().getCommitting();
   }
 
   /** A cancellation by staff has an audit line of its own. */

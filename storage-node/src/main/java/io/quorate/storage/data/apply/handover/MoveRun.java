@@ -129,9 +129,10 @@ public final class MoveRun {
   }
 
   private void proceed(MoveState state, MoveCommand command) {
-    if (pauses(command) && transactions.has(state.tenantId())) {
-      // Intents and commit records never move, so the driver repeats the step after they have
-      // ended.
+    if (pauses(command)
+        && (transactions.has(state.tenantId()) || ownership.pause(state.tenantId()).isActive())) {
+      // Intents, commit records and the pauses of jobs never move, so the driver repeats the step
+      // after they have ended.
       return;
     }
     if (command.hasStage()

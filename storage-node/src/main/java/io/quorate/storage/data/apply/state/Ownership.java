@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ public final class Ownership {
   // Per tenant and shard: 0 never assigned, n owned since epoch n, -n released at epoch n.
   private final Map<Integer, long[]> epochs;
   private final Map<Integer, MoveState> moves;
+  private final Map<Integer, TenantPause> pauses;
 
   /** The tenants whose removal is done. They have no entry in {@link #epochs}. */
   private final TenantIdSet removed;
@@ -47,6 +49,15 @@ public final class Ownership {
 
   public Ownership(
       Map<Integer, long[]> epochs, TenantIdSet removed, Map<Integer, MoveState> moves) {
+    this(epochs, removed, moves, Map.of());
+  }
+
+  private Ownership(
+      Map<Integer, long[]> epochs,
+      TenantIdSet removed,
+      Map<Integer, MoveState> moves,
+      Map<Integer, TenantPause> pauses) {
+    this.pauses = pauses;
     this.removed = removed;
     this.epochs = epochs;
     this.moves = moves;
@@ -67,6 +78,9 @@ public final class Ownership {
    * the owner.
    */
   public boolean serves(ReadOperation read, int shard) {
+    if (pause(read.tenantId()).blocks(read)) {
+      return false;
+    }
     return read.epoch() == ReadOperation.FORMER_OWNER
         ? epochOf(read.tenantId(), shard) != 0
         : owns(read.tenantId(), shard, read.epoch());
@@ -217,7 +231,22 @@ public final class Ownership {
   }
 
   public Ownership withMoves(Map<Integer, MoveState> others) {
-    return new Ownership(epochs, removed, others);
+    return new Ownership(epochs, removed, others, pauses);
+  }
+
+  public Ownership withPauses(Map<Integer, TenantPause> others) {
+    return new Ownership(epochs, removed, moves, others);
+  }
+
+  /** A tenant's last pause for a restore or a revert. */
+  public TenantPause pause(int tenantId) {
+    TenantPause pause = pauses.isEmpty() ? null : pauses.get(tenantId);
+    return pause == null ? TenantPause.NONE : pause;
+  }
+
+  /** The last pause of each tenant that has had one, in no order. */
+  public Stream<TenantPause> pauses() {
+    return pauses.values().stream();
   }
 
   /** Whether the assignment has a newer epoch than the shard, and the tenant is not removed. */
@@ -253,7 +282,8 @@ public final class Ownership {
         ? new Ownership(
             SharedMap.copyOf(epochs).with(List.of(tenantId), Map.of()),
             removed.with(tenantId),
-            moves)
+            moves,
+            pauses)
         : replace(tenantId, REMOVING);
   }
 
@@ -264,7 +294,7 @@ public final class Ownership {
 
   private Ownership replace(int tenantId, long[] shards) {
     return new Ownership(
-        SharedMap.copyOf(epochs).with(List.of(), Map.of(tenantId, shards)), removed, moves);
+        SharedMap.copyOf(epochs).with(List.of(), Map.of(tenantId, shards)), removed, moves, pauses);
   }
 
   /** The element of {@link #epochs} for a shard after that assignment. */

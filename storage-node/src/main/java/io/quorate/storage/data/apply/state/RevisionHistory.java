@@ -22,14 +22,23 @@ public record RevisionHistory(StateView view, int tenantId, TenantRevision recor
 
   /** The revision that stands for the tenant's current state. */
   public long current() {
-    return record.current(view.position().revision());
+    TenantPause pause = view.ownership().pause(tenantId);
+    return pause.isActive() ? pause.lastChange() : record.current(view.position().revision());
   }
 
   /**
    * Returns a revision of at least {@code oldest} at which the tenant had the same keys as at
-   * {@code revision}, or {@link #COMPACTED}.
+   * {@code revision}, or {@link #COMPACTED}. The states within a pause count as lost.
    */
   public long retained(long revision, long oldest) {
+    long found = withSameKeys(revision, oldest);
+    boolean isCurrent = record.isTracked() && revision >= record.lastChange();
+    return found != COMPACTED && !isCurrent && TenantPause.covers(view, tenantId, found)
+        ? COMPACTED
+        : found;
+  }
+
+  private long withSameKeys(long revision, long oldest) {
     if (revision >= oldest) {
       return revision;
     } else if (!record.isTracked()) {

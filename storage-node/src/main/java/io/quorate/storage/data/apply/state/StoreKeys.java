@@ -26,7 +26,8 @@ import java.util.function.Consumer;
  * shard 9 their {@link MoveState}, shard 10 the leases that a move has staged, shard 11 the intents
  * of transactions over several groups, shard 12 their commit records, shard 13 each tenant's {@link
  * LastCommit}, shard 14 the {@link AuthorNames}, shard 15 the {@link ErasureState}, shard 16 the
- * purges that wait for an erasure, and shard 17 the fences of parallel commits.
+ * purges that wait for an erasure, shard 17 the fences of parallel commits, and shard 18 each
+ * tenant's {@link TenantPause}.
  *
  * <p>Each shard of a tenant has a twin, whose number has the highest bit set. It holds the shard's
  * {@link KeptRow kept versions}.
@@ -52,6 +53,7 @@ public final class StoreKeys {
   static final int ERASURE = 15;
   public static final int PURGES = 16;
   public static final int FENCES = 17;
+  public static final int PAUSES = 18;
 
   /** Marks the shard of a kept version. */
   private static final int KEPT = 0x8000;

@@ -86,7 +86,7 @@ public record StoredHolds(Map<Long, HeldRevision> byJob) {
     return new ByteWriter(PREFIX.length + Long.BYTES).raw(PREFIX).i64(jobId).finish();
   }
 
-  /** These holds, and those that follow from the group's records of moves. */
+  /** These holds, and those that follow from the group's records of moves and pauses. */
   public List<HistoryHold> with(Ownership ownership) {
     List<HistoryHold> holds = new ArrayList<>();
     byJob.forEach(
@@ -94,6 +94,7 @@ public record StoredHolds(Map<Long, HeldRevision> byJob) {
             holds.add(
                 new HistoryHold(new Holder(Kind.ROLLBACK, jobId), held.revision(), held::reads)));
     ownership.unfinishedMoves().forEach(move -> move.hold().ifPresent(holds::add));
+    ownership.pauses().filter(TenantPause::isActive).map(TenantPause::hold).forEach(holds::add);
     return holds;
   }
 }

@@ -121,6 +121,18 @@ public final class TenantRevisions {
             });
   }
 
+  /** Gives a tracked tenant a new revision, at which no key has changed. */
+  void advance(KeyWriter writer, int tenantId, long revision) {
+    TenantRevision before = of(tenantId);
+    if (before.isTracked()) {
+      write(
+          writer,
+          tenantId,
+          new TenantRevision(revision, before.compactRevision(), before.emptyAt(), List.of()),
+          revision);
+    }
+  }
+
   public void noteRaise(long revision) {
     lastRaise = revision;
   }

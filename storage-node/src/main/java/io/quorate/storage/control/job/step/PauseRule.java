@@ -1,0 +1,27 @@
+package io.quorate.storage.control.job.step;
+
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
+
+/** Decides whether a restore in place or a revert pauses its tenant. Pure. */
+public final class PauseRule {
+  private PauseRule() {}
+
+  /**
+   * The setting {@code etcd} alone does not decide, because every new tenant with one shard has it.
+   *
+   * @param isTracked whether the tenant's group reports that a client has used etcd's API
+   * @param isOnline whether the request rules a pause out
+   */
+  public static boolean pauses(
+      TenantRecord tenant, boolean isTracked, boolean isOnline, CatalogTransaction catalog) {
+    return isTracked
+        && !isOnline
+        && tenant.getShards() == 1
+        && EtcdTenants.isServed(tenant)
+        && FormatLevels.isActive(FormatLevel.FLEET, catalog);
+  }
+}
