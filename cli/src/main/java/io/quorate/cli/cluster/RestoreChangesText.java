@@ -29,17 +29,17 @@ final class RestoreChangesText {
                 changes.overwritten(),
                 changes.deleted(),
                 skipped(changes, "to skip because of a lease"));
-    return names(comparison.keys(), all)
+    return names(comparison.selectors().isEmpty() ? "" : "Keys:\n", comparison.keys(), all)
         + (incomplete == null
             ? counts
             : "At least " + counts + "\nwarning: not all keys were compared: " + incomplete);
   }
 
-  private static String names(@Nullable List<RevertedKey> keys, long all) {
+  private static String names(String heading, @Nullable List<RevertedKey> keys, long all) {
     if (keys == null) {
       return "Only the tenant's owners see the names of the keys.\n";
     }
-    StringBuilder lines = new StringBuilder();
+    StringBuilder lines = new StringBuilder(heading);
     keys.forEach(
         key ->
             lines.append("  %-9s  %s\n".formatted(key.effect(), RecordFormatter.text(key.key()))));

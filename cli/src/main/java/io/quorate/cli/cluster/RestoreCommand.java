@@ -5,6 +5,7 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.SelectorOptions;
 import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
@@ -23,6 +24,7 @@ import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.RestorePlan;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,11 +85,7 @@ public final class RestoreCommand extends CommandGroup {
               paramLabel = "TARGET",
               description = "The tenant or group whose current keys would be replaced.")
           @Nullable String target,
-      @Option(
-              names = "--prefix",
-              paramLabel = "PREFIX",
-              description = "Only keys with this prefix.")
-          @Nullable String prefix,
+      @Mixin SelectorOptions keys,
       @Mixin TimeOption time) {
 
     BackupChoice.Chosen chosen =
@@ -110,7 +108,9 @@ public final class RestoreCommand extends CommandGroup {
                 found.shards() > 0 ? null : source,
                 target,
                 chosen.timeOr(time),
-                prefix));
+                keys.prefix(),
+                keys.prefixes(),
+                keys.patterns()));
     if (plan.kind().equals("new_cluster")
         && plan.obstacle() != null
         && admin.cluster().clusterId().equals(found.clusterId())) {
@@ -255,7 +255,8 @@ public final class RestoreCommand extends CommandGroup {
       },
       footer = {
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme",
-        "  quorate restore in-place acme-20261231-3f9a1c-12 acme --prefix users/"
+        "  quorate restore in-place acme-20261231-3f9a1c-12 acme --prefix users/",
+        "  quorate restore in-place acme-20261231-3f9a1c-12 acme --pattern 'teams/*/shop/'"
       })
   int inPlace(
       @Mixin ResultOptions options,
@@ -265,38 +266,53 @@ public final class RestoreCommand extends CommandGroup {
               paramLabel = "TARGET",
               description = "The tenant whose keys are replaced; for a group's backup, the group.")
           String target,
-      @Option(
-              names = "--prefix",
-              paramLabel = "PREFIX",
-              description = "Replace only keys with this prefix.")
-          @Nullable String prefix,
+      @Mixin SelectorOptions keys,
       @Mixin RunOptions run) {
+    Supplier<PlanRestore> plan =
+        () ->
+            new PlanRestore(
+                backup,
+                null,
+                null,
+                target,
+                run.at(),
+                keys.prefix(),
+                keys.prefixes(),
+                keys.patterns());
     if (run.dryRun.isRequested()) {
-      return preview(
-          options,
-          "in_place",
-          backup,
-          found -> new PlanRestore(backup, null, null, target, run.at(), prefix));
+      return preview(options, "in_place", backup, found -> plan.get());
     }
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
     String consequences =
-        confirmation.isSkipped()
-            ? ""
-            : RestorePlanText.consequences(
-                admin.call(new PlanRestore(backup, null, null, target, run.at(), prefix)));
+        confirmation.isSkipped() ? "" : RestorePlanText.consequences(admin.call(plan.get()));
     confirmation.ask(
         shell,
         "This replaces the keys of %s%s by those of %s.%s"
             .formatted(
                 target,
-                prefix == null ? "" : " that begin with " + prefix,
+                keys.hasSeveral()
+                    ? " that match " + String.join(" or ", keys.all())
+                    : keys.isEmpty() ? "" : " that begin with " + keys.prefix(),
                 run.time == null ? found.createdAt() : run.time.absolute(),
                 consequences),
         target);
     JobInfo begun =
-        admin.call(new RestoreInPlace(backup, target, run.at(), prefix, run.priority.name));
+        admin.call(
+            new RestoreInPlace(
+                backup,
+                target,
+                run.at(),
+                keys.prefix(),
+                run.priority.name,
+                keys.prefixes(),
+                keys.patterns()));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
+    if (keys.hasSeveral()) {
+      shell.say(
+          "To undo this: quorate restore in-place %s %s %s%s"
+              .formatted(begun.savedAs(), target, keys.arguments(), options.connectionArguments()));
+    }
     return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 

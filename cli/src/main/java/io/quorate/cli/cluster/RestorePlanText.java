@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.JsonOutput;
+import io.quorate.cli.output.MatchLines;
 import io.quorate.cli.output.Units;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.RestoreComparison;
@@ -48,7 +49,10 @@ final class RestorePlanText {
             .collect(Collectors.joining())
         + (comparison == null || comparison.changes() == null
             ? ""
-            : "\n" + RestoreChangesText.preview(comparison))
+            : "\n"
+                + MatchLines.ofSelectors(comparison.selectors())
+                + MatchLines.ofPrefixes(comparison.matchedPrefixes())
+                + RestoreChangesText.preview(comparison))
         + (plan.warning() == null ? "" : "\nwarning: " + plan.warning())
         + (plan.obstacle() == null ? "" : "\n" + failing + " would fail: " + plan.obstacle());
   }
@@ -69,9 +73,12 @@ final class RestorePlanText {
     // A cluster backup has no counts per tenant.
     boolean isPart = source != null && backup.group() == null && backup.tenant().equals("system");
     String all = "%s keys (%s)".formatted(plan.keys(), Units.bytes(plan.sizeBytes()));
-    String matching = plan.prefix() == null ? "" : " that begin with \"" + plan.prefix() + "\"";
+    String matching =
+        !plan.prefixes().isEmpty() || !plan.patterns().isEmpty()
+            ? " that match"
+            : plan.prefix() == null ? "" : " that begin with \"" + plan.prefix() + "\"";
     String restored =
-        isPart || plan.prefix() != null
+        isPart || !matching.isEmpty()
             ? "the keys%s%s among the %s of %s"
                 .formatted(
                     source == null ? "" : " of " + source,
@@ -90,7 +97,7 @@ final class RestorePlanText {
     String time =
         "; takes %sabout %s s%s"
             .formatted(
-                isPart || plan.prefix() != null ? "up to " : "",
+                isPart || !matching.isEmpty() ? "up to " : "",
                 plan.estimatedSeconds(),
                 plan.at() == null ? "" : ", and more for the changes");
     return switch (plan.kind()) {

@@ -23,6 +23,11 @@ public class GatewayOptions extends ShellCommand {
     return connection.open(shell, audience).client();
   }
 
+  /** The options with which a printed command reaches the same cluster. */
+  public String connectionArguments() {
+    return connection.arguments();
+  }
+
   public ConnectionOptions.Connection connect(Audience audience) {
     return connection.open(shell, audience);
   }

@@ -36,10 +36,14 @@ public final class UndoState {
    */
   public static String of(
       Shell shell, Admin admin, byte @Nullable [] prefix, byte @Nullable [] key, String position) {
+    return of(shell, admin, new PreviewRevert(prefix, key, position, false, null, 0));
+  }
+
+  /** As above, for the keys and the position of a preview whose limit is 0. */
+  public static String of(Shell shell, Admin admin, PreviewRevert preview) {
+    String position = preview.before();
     try {
-      return Objects.requireNonNullElse(
-          admin.call(new PreviewRevert(prefix, key, position, false, null, 0)).changedAt(),
-          position);
+      return Objects.requireNonNullElse(admin.call(preview).changedAt(), position);
     } catch (QuorateException e) {
       if (e.code() == ErrorCode.INVALID_ARGUMENT && e.field().equals(Optional.of("limit"))) {
         // A gateway before 0.6.0 rejects the limit, and has no such times.

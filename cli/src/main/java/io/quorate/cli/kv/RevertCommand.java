@@ -3,6 +3,7 @@ package io.quorate.cli.kv;
 import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.SelectorOptions;
 import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.cluster.JobWait;
@@ -12,6 +13,8 @@ import io.quorate.cli.diff.UndoState;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.KeyMatch;
+import io.quorate.client.admin.RestoreChanges;
 import io.quorate.client.admin.RevertInfo;
 import io.quorate.client.admin.RevertPreview;
 import io.quorate.client.admin.RevertPreview.RevertedKey;
@@ -22,10 +25,13 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.RevertEffect;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +47,13 @@ import picocli.CommandLine.Option;
       "Needs no backup. It reaches back as far as the history (default: 10 minutes), and under a",
       "version rule as far as the kept versions. The cluster runs it as a job, which continues if",
       "this command is interrupted. It skips keys that a client writes or deletes meanwhile, keys",
-      "that have a lease now, such as locks, and keys whose old version had a TTL or a lease."
+      "that have a lease now, such as locks, and keys whose old version had a TTL or a lease.",
+      "An empty prefix means all keys."
     },
     footer = {
       "  quorate kv revert --prefix users/ --before 5m --dry-run",
       "  quorate kv revert --prefix users/ --before 2026-12-31T14:05:00.120Z --only-deleted",
+      "  quorate kv revert --prefix users/ --pattern 'teams/*/members/' --before 5m",
       "  quorate kv revert --key motto --before 5m"
     })
 final class RevertCommand extends ResultCommand {
@@ -55,11 +63,9 @@ final class RevertCommand extends ResultCommand {
   private static final long PROMPT_PREVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   @Mixin KeyOption keys = new KeyOption();
+  @Mixin SelectorOptions selected = new SelectorOptions();
   @Mixin Confirmation confirmation = new Confirmation();
   @Mixin WaitOption waitOption = new WaitOption();
-
-  @Option(names = "--prefix", paramLabel = "PREFIX", description = "The keys; empty for all.")
-  @Nullable String prefix;
 
   @Option(names = "--key", paramLabel = "KEY", description = "Only this key, instead of a prefix.")
   @Nullable String key;
@@ -103,7 +109,9 @@ final class RevertCommand extends ResultCommand {
 
   @Override
   public Integer call() {
-    UsageChecks.check((prefix == null) != (key == null), "give either --prefix or --key");
+    UsageChecks.check(
+        selected.isEmpty() != (key == null),
+        "give either --prefix or --key; --pattern counts as a prefix");
     UsageChecks.check(!failOnSkip || waitOption.waits, "--fail-on-skip excludes --no-wait");
     UsageChecks.check("--limit", limit, 0, 100_000);
     QuorateClient client = client();
@@ -144,6 +152,7 @@ final class RevertCommand extends ResultCommand {
   private RevertSummary preview(Admin admin, RevertPreview first) {
     Map<String, Long> counts = new HashMap<>();
     List<RevertedKey> listed = new ArrayList<>();
+    NavigableMap<byte[], KeyMatch> matched = new TreeMap<>(Arrays::compareUnsigned);
     long endNanos = System.nanoTime() + PROMPT_PREVIEW_NANOS;
     RevertPreview page = first;
     while (true) {
@@ -151,6 +160,11 @@ final class RevertCommand extends ResultCommand {
         if (counts.merge(item.effect(), 1L, Long::sum) <= limit) {
           listed.add(item);
         }
+      }
+      page.matchedPrefixes()
+          .forEach(match -> matched.merge(match.name(), match, RevertCommand::sum));
+      while (matched.size() > KeyMatch.MAX_PREFIXES) {
+        matched.remove(matched.lastKey());
       }
       if (page.nextStart() == null || (!dryRun && System.nanoTime() - endNanos > 0)) {
         break;
@@ -168,19 +182,50 @@ final class RevertCommand extends ResultCommand {
         listed,
         null,
         page.nextStart() != null,
-        first.warning());
+        first.warning(),
+        List.copyOf(matched.values()));
+  }
+
+  private static KeyMatch sum(KeyMatch one, KeyMatch other) {
+    RestoreChanges first = one.changes();
+    RestoreChanges second = other.changes();
+    return new KeyMatch(
+        one.name(),
+        one.keys() + other.keys(),
+        new RestoreChanges(
+            first.undeleted() + second.undeleted(),
+            first.overwritten() + second.overwritten(),
+            first.deleted() + second.deleted(),
+            first.skipped() + second.skipped()));
   }
 
   private RevertPreview page(Admin admin, String state, byte @Nullable [] start) {
-    return admin.call(
-        new PreviewRevert(bytes(prefix), bytes(key), state, onlyDeleted, start, PAGE_KEYS));
+    return admin.call(previewRequest(state, start, PAGE_KEYS));
+  }
+
+  private PreviewRevert previewRequest(String state, byte @Nullable [] start, int pageKeys) {
+    return new PreviewRevert(
+        bytes(selected.prefix()),
+        bytes(key),
+        state,
+        onlyDeleted,
+        start,
+        pageKeys,
+        allBytes(selected.prefixes()),
+        allBytes(selected.patterns()));
   }
 
   private int run(Admin admin, String state, @Nullable String plannedTime) {
     RevertInfo begun =
         admin.call(
             new StartRevert(
-                bytes(prefix), bytes(key), state, onlyDeleted, skipUndecided ? true : null));
+                bytes(selected.prefix()),
+                bytes(key),
+                state,
+                onlyDeleted,
+                skipUndecided ? true : null,
+                allBytes(selected.prefixes()),
+                allBytes(selected.patterns())));
     GetRevert request = new GetRevert(begun.job().jobId());
     if (!waitOption.waits) {
       print(
@@ -205,7 +250,8 @@ final class RevertCommand extends ResultCommand {
             List.of(),
             job.jobId(),
             false,
-            job.warning());
+            job.warning(),
+            List.of());
     print(done, shown -> "keys: " + shown);
     shell.out().flush();
     if (job.warning() != null) {
@@ -216,8 +262,10 @@ final class RevertCommand extends ResultCommand {
       shell.say(
           "To undo this: quorate kv revert %s --before %s%s"
               .formatted(
-                  keys.option(key == null ? "--prefix" : "--key", named()),
-                  UndoState.of(shell, admin, bytes(prefix), bytes(key), ended.undoPosition()),
+                  key == null
+                      ? (keys.hex ? "--hex-key " : "") + selected.arguments()
+                      : keys.option("--key", key),
+                  UndoState.of(shell, admin, previewRequest(ended.undoPosition(), null, 0)),
                   connection.arguments()));
     }
     if (done.skipped() > 0) {
@@ -270,8 +318,13 @@ final class RevertCommand extends ResultCommand {
     }
   }
 
+  /** The key, or the first prefix or pattern. */
   private String named() {
-    return prefix == null ? String.valueOf(key) : prefix;
+    return key == null ? selected.all().get(0) : key;
+  }
+
+  private @Nullable List<byte[]> allBytes(@Nullable List<String> texts) {
+    return texts == null ? null : texts.stream().map(keys::bytes).toList();
   }
 
   private byte @Nullable [] bytes(@Nullable String text) {

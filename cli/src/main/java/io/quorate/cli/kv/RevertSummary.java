@@ -1,6 +1,9 @@
 package io.quorate.cli.kv;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quorate.cli.output.MatchLines;
 import io.quorate.cli.output.RecordFormatter;
+import io.quorate.client.admin.KeyMatch;
 import io.quorate.client.admin.RevertPreview.RevertedKey;
 import io.quorate.proto.kv.RevertEffect;
 import java.util.List;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys of a preview: the first keys of each effect
  * @param jobId null for a preview
  * @param partial whether the preview has compared only the first keys
+ * @param matchedPrefixes of a preview with several prefixes or patterns
  */
 record RevertSummary(
     long restored,
@@ -27,9 +31,13 @@ record RevertSummary(
     List<RevertedKey> keys,
     @Nullable String jobId,
     boolean partial,
-    @Nullable String warning) {
+    @Nullable String warning,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<KeyMatch> matchedPrefixes) {
   String keyLines() {
-    StringBuilder lines = new StringBuilder();
+    StringBuilder lines = new StringBuilder(MatchLines.ofPrefixes(matchedPrefixes));
+    if (!matchedPrefixes.isEmpty() && !keys.isEmpty()) {
+      lines.append("Keys:\n");
+    }
     for (RevertedKey key : keys) {
       lines.append(
           "  %-9s  %s%s\n"

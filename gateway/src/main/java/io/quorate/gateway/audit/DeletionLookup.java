@@ -36,13 +36,16 @@ public record DeletionLookup(AuditReader reader) {
   }
 
   static Optional<PriorState> before(Stream<AuditRecord> lines, RevertScope scope) {
-    String keys = KeyEvents.prefix(RevertWorks.start(scope));
+    List<RevertScope> parts = RevertWorks.parts(scope);
     return lines
-        .filter(
-            line ->
-                keys.startsWith(line.getTarget())
-                    || (!scope.getOneKey() && line.getTarget().startsWith(keys)))
+        .filter(line -> parts.stream().anyMatch(part -> overlaps(line, part)))
         .flatMap(line -> PriorState.of(line).stream())
         .reduce(PriorState::earliest);
+  }
+
+  private static boolean overlaps(AuditRecord line, RevertScope part) {
+    String keys = KeyEvents.prefix(RevertWorks.start(part));
+    return keys.startsWith(line.getTarget())
+        || (!part.getOneKey() && line.getTarget().startsWith(keys));
   }
 }

@@ -43,16 +43,24 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
 
   /** Whether a rule keeps the versions of some key of a scope. */
   boolean hasRule(RevertScope scope) {
-    return scope.getOneKey()
-        ? coversAll(scope)
-        : rules(scope, Long.MAX_VALUE).keepsAny(RevertWorks.start(scope));
+    VersionRules rules = rules(scope, Long.MAX_VALUE);
+    return RevertWorks.parts(scope).stream()
+        .anyMatch(
+            part -> part.getOneKey() ? coversAll(part) : rules.keepsAny(RevertWorks.start(part)));
   }
 
   boolean coversAll(RevertScope scope) {
-    VersionRules rules = rules(scope, Long.MAX_VALUE);
-    byte[] keys = RevertWorks.start(scope);
     return dispatcher.routing().table().hasLastingUndo()
-        && (scope.getOneKey() ? rules.versionsOf(keys, 0) > 0 : rules.keepsAll(keys));
+        && keepsAll(rules(scope, Long.MAX_VALUE), scope);
+  }
+
+  private static boolean keepsAll(VersionRules rules, RevertScope scope) {
+    return RevertWorks.parts(scope).stream()
+        .allMatch(
+            part ->
+                part.getOneKey()
+                    ? rules.versionsOf(RevertWorks.start(part), 0) > 0
+                    : rules.keepsAll(RevertWorks.start(part)));
   }
 
   private VersionRules rules(RevertScope scope, long sinceMs) {
@@ -162,7 +170,7 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
     if (RevertWorks.showsDeletions(scope)) {
       return null;
     }
-    return RevertWorks.rules(scope.getKept()).keepsAll(RevertWorks.start(scope)) ? LOST : UNCOVERED;
+    return keepsAll(RevertWorks.rules(scope.getKept()), scope) ? LOST : UNCOVERED;
   }
 
   /** The next rows of all groups, in key order. */

@@ -1,5 +1,6 @@
 package io.quorate.gateway.scan;
 
+import com.google.protobuf.ByteString;
 import io.quorate.client.admin.RevertPreview;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.http.BufferBudget;
@@ -8,6 +9,8 @@ import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.kv.KeySelector;
+import io.quorate.proto.kv.MatchTally;
 import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
@@ -24,8 +27,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +124,7 @@ public final class RevertScans {
     if (!scope.hasKept() || scope.getSkipUndecided()) {
       return Future.succeededFuture(scope);
     }
-    return preview(scope, RevertWorks.start(scope), Limits.MAX_SCAN_ROWS)
+    return preview(scope, RevertWorks.start(RevertWorks.parts(scope).get(0)), Limits.MAX_SCAN_ROWS)
         .compose(
             page ->
                 KeptPreviews.obstacle(page)
@@ -144,7 +149,8 @@ public final class RevertScans {
                     page.items(),
                     page.nextStart(),
                     Timestamps.orNull(ms),
-                    null));
+                    null,
+                    page.matchedPrefixes()));
   }
 
   private Future<RevertScope> resolve(RevertScope scope, ReadPoint point) {
@@ -176,15 +182,62 @@ public final class RevertScans {
   /**
    * Lists the keys that differ between the states of a resolved scope, for about a second.
    *
-   * @param start a key within the scope
+   * <p>A page stays within one part of the scope, because the caller may have no right to the keys
+   * between the parts.
+   *
+   * @param start a key within a part of the scope
    */
   public Future<RevertPreview> preview(RevertScope scope, byte[] start, int limit) {
     if (limit == 0) {
-      return Future.succeededFuture(
-          scope.hasKept()
-              ? KeptPreviews.pageOf(scope, List.of(), start)
-              : pageOf(scope, List.of(), start));
+      return Future.succeededFuture(selectedPage(scope, List.of(), start));
     }
+    ByteString first = ByteString.copyFrom(start);
+    List<RevertScope> left =
+        RevertWorks.parts(scope).stream()
+            .dropWhile(part -> !RevertWorks.contains(part, first))
+            .toList();
+    return previewPart(left.get(0), start, limit)
+        .map(
+            page ->
+                selectedPage(
+                    scope,
+                    page.items(),
+                    page.nextStart() == null && left.size() > 1
+                        ? RevertWorks.start(left.get(1))
+                        : page.nextStart()));
+  }
+
+  /** A page with those of some differences that the scope selects. */
+  private static RevertPreview selectedPage(
+      RevertScope scope, List<RevertPreview.RevertedKey> differences, byte @Nullable [] next) {
+    Predicate<byte[]> isSelected = RevertWorks.filter(scope);
+    List<RevertPreview.RevertedKey> items =
+        differences.stream().filter(item -> isSelected.test(item.key())).toList();
+    RevertPreview page =
+        scope.hasKept() ? KeptPreviews.pageOf(scope, items, next) : pageOf(scope, items, next);
+    if (!scope.hasSelected()) {
+      return page;
+    }
+    KeySelector selector = KeySelector.of(scope.getSelected());
+    MatchTally matches = new MatchTally();
+    for (RevertPreview.RevertedKey item : items) {
+      RevertEffect effect =
+          item.effect().equals(RevertEffect.UNDECIDED)
+              ? RevertEffect.SKIP
+              : RevertEffect.valueOf(item.effect().toUpperCase(Locale.ROOT));
+      matches.add(selector, item.key(), effect);
+    }
+    return new RevertPreview(
+        page.asOf(),
+        page.position(),
+        items,
+        next,
+        null,
+        page.warning(),
+        MatchTally.infos(matches.prefixes()));
+  }
+
+  private Future<RevertPreview> previewPart(RevertScope scope, byte[] start, int limit) {
     ScanRange range =
         new ScanRange(
             start,

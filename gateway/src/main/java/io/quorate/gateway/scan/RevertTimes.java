@@ -58,6 +58,13 @@ record RevertTimes(Dispatcher dispatcher, long timeoutNanos) {
    * unknown or no key has changed.
    */
   Future<Long> firstChangeMs(RevertScope scope) {
+    return Future.all(RevertWorks.parts(scope).stream().map(this::firstChangeInPartMs).toList())
+        .map(all -> Collections.min(all.<Long>list()))
+        .map(ms -> ms == Long.MAX_VALUE ? 0L : ms);
+  }
+
+  /** Returns 0 if the time is unknown, and {@link Long#MAX_VALUE} if no key has changed. */
+  private Future<Long> firstChangeInPartMs(RevertScope scope) {
     ShardLayout layout = layout(scope);
     if (!layout.at(scope.getTargetMap()).isCurrent()) {
       return Future.succeededFuture(0L);
@@ -74,9 +81,7 @@ record RevertTimes(Dispatcher dispatcher, long timeoutNanos) {
                         scope.getTargetOrThrow(part.groupId()),
                         deadlineNanos))
             .toList();
-    return Future.all(times)
-        .map(all -> Collections.min(all.<Long>list()))
-        .map(ms -> ms == Long.MAX_VALUE ? 0L : ms);
+    return Future.all(times).map(all -> Collections.min(all.<Long>list()));
   }
 
   private Future<Long> firstChangeMs(

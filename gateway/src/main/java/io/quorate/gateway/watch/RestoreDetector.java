@@ -8,7 +8,7 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.job.RevertJob;
-import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.kv.KeySelector;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Modification;
@@ -70,14 +70,15 @@ final class RestoreDetector {
     if (RevertJob.reverts(job, keys.tenantId())) {
       RevertScope scope = job.getRevert().getScope();
       return job.getRevert().getWriting()
-          && overlaps(RevertWorks.start(scope), RevertWorks.end(scope));
+          && RevertWorks.parts(scope).stream()
+              .anyMatch(part -> overlaps(RevertWorks.start(part), RevertWorks.end(part)));
     }
     BackupWork work = BackupWorks.current(job);
-    byte[] prefix = work.getPrefix().toByteArray();
     return work.getRestore()
         && (work.getTenant().getTenantId() == keys.tenantId()
             || catalog.groups(keys.tenantId()).contains(work.getGroup()))
-        && overlaps(prefix, KeyPrefix.end(prefix));
+        && KeySelector.of(work).spans().stream()
+            .anyMatch(span -> overlaps(span.start(), span.end()));
   }
 
   private boolean overlaps(byte[] start, byte[] end) {

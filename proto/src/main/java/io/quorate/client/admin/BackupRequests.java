@@ -302,8 +302,21 @@ public interface BackupRequests {
       @Schema("For a cluster backup: the tenant to restore") @Nullable String source,
       @Schema("The tenant or group whose current keys would be replaced") @Nullable String target,
       @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
-      @Schema("Restore only keys with this prefix") @Nullable String prefix)
+      @Schema("Restore only keys with this prefix") @Nullable String prefix,
+      @Schema(value = KeyMatch.PREFIXES, maxLength = 4_096) @Nullable List<String> prefixes,
+      @Schema(value = KeyMatch.PATTERNS, maxLength = 4_096) @Nullable List<String> patterns)
       implements AdminRequest<RestorePlan> {
+    /** Creates a request with at most one prefix. */
+    public PlanRestore(
+        String backup,
+        @Nullable String into,
+        @Nullable String source,
+        @Nullable String target,
+        @Nullable String at,
+        @Nullable String prefix) {
+      this(backup, into, source, target, at, prefix, null, null);
+    }
+
     /** Creates a request for the plan of all keys as of the time of the backup. */
     public PlanRestore(
         String backup, @Nullable String into, @Nullable String source, @Nullable String target) {
@@ -429,8 +442,20 @@ public interface BackupRequests {
           String target,
       @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
       @Schema("Replace only keys with this prefix") @Nullable String prefix,
-      @JobPriority @Nullable String priority)
+      @JobPriority @Nullable String priority,
+      @Schema(value = KeyMatch.PREFIXES, maxLength = 4_096) @Nullable List<String> prefixes,
+      @Schema(value = KeyMatch.PATTERNS, maxLength = 4_096) @Nullable List<String> patterns)
       implements AdminRequest<JobInfo> {
+
+    /** Creates a request with at most one prefix. */
+    public RestoreInPlace(
+        String backup,
+        String target,
+        @Nullable String at,
+        @Nullable String prefix,
+        @Nullable String priority) {
+      this(backup, target, at, prefix, priority, null, null);
+    }
 
     /** Creates a request with normal priority. */
     public RestoreInPlace(

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,9 @@ public record RestorePlan(
     @Schema("A rough estimate for the whole backup and an idle cluster") long estimatedSeconds,
     @Schema("The requested point in time, or `latest`; null: the time of the backup")
         @Nullable String at,
-    @Schema("Only keys with this prefix are restored; null: all") @Nullable String prefix,
+    @Schema(
+            "Only keys with this prefix, or with `prefixes` or `patterns`, are restored; without any: all")
+        @Nullable String prefix,
     @Schema(
             "Whether `replaced_keys` is only an upper bound, because the keys with the prefix were not counted")
         boolean replacedKeysUpperBound,
@@ -29,13 +32,58 @@ public record RestorePlan(
     @Schema("Of a restore in place, for callers who may start it; otherwise null")
         @Nullable RestoreComparison comparison,
     @Schema("Why the restore can't run now; null: no reason was found") @Nullable String obstacle,
-    @Schema("For a group's backup, its tenants; otherwise empty") List<RestoredShards> tenants) {
+    @Schema("For a group's backup, its tenants; otherwise empty") List<RestoredShards> tenants,
+    @Schema("The requested `prefixes`") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> prefixes,
+    @Schema("The requested `patterns`") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> patterns) {
   /** An older gateway reports an obstacle only in the comparison. */
   public RestorePlan {
     tenants = Lists.copyOrEmpty(tenants);
+    prefixes = Lists.copyOrEmpty(prefixes);
+    patterns = Lists.copyOrEmpty(patterns);
     if (obstacle == null && comparison != null) {
       obstacle = comparison.failure();
     }
+  }
+
+  /** Creates a plan with at most one prefix. */
+  public RestorePlan(
+      String backupId,
+      String kind,
+      @Nullable String source,
+      @Nullable String target,
+      String createdAt,
+      long keys,
+      long sizeBytes,
+      long replacedKeys,
+      long estimatedSeconds,
+      @Nullable String at,
+      @Nullable String prefix,
+      boolean replacedKeysUpperBound,
+      @Nullable String warning,
+      @Nullable RestoreComparison comparison,
+      @Nullable String obstacle,
+      List<RestoredShards> tenants) {
+    this(
+        backupId,
+        kind,
+        source,
+        target,
+        createdAt,
+        keys,
+        sizeBytes,
+        replacedKeys,
+        estimatedSeconds,
+        at,
+        prefix,
+        replacedKeysUpperBound,
+        warning,
+        comparison,
+        obstacle,
+        tenants,
+        List.of(),
+        List.of());
   }
 
   /** Creates a plan without an obstacle and without tenants. */

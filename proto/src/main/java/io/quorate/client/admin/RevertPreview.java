@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.proto.bytes.RecordText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,27 @@ public record RevertPreview(
             format = "date-time")
         @Nullable String changedAt,
     @Schema("Why the list may lack deleted keys; the revert then needs `skip_undecided`")
-        @Nullable String warning) {
+        @Nullable String warning,
+    @Schema(
+            "With `prefixes` or `patterns`: the items by the prefix that has matched, for the first 100 prefixes")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<KeyMatch> matchedPrefixes) {
+  /** An older gateway sends no matched prefixes. */
+  public RevertPreview {
+    matchedPrefixes = Lists.copyOrEmpty(matchedPrefixes);
+  }
+
+  /** Creates a page without matched prefixes. */
+  public RevertPreview(
+      @Nullable String asOf,
+      String position,
+      List<RevertedKey> items,
+      byte @Nullable [] nextStart,
+      @Nullable String changedAt,
+      @Nullable String warning) {
+    this(asOf, position, items, nextStart, changedAt, warning, List.of());
+  }
+
   /** Creates a page without a time of change and a warning. */
   public RevertPreview(
       @Nullable String asOf,

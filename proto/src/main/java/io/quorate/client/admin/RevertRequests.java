@@ -37,8 +37,21 @@ public interface RevertRequests {
       @Schema(
               value = "The most keys to list; absent: 1,000. With 0, no keys are compared",
               maximum = 10_000)
-          @Nullable Integer limit)
+          @Nullable Integer limit,
+      @Schema(KeyMatch.PREFIXES) @Nullable List<byte[]> prefixes,
+      @Schema(KeyMatch.PATTERNS) @Nullable List<byte[]> patterns)
       implements AdminRequest<RevertPreview> {
+    /** Creates a request for one prefix or key. */
+    public PreviewRevert(
+        byte @Nullable [] prefix,
+        byte @Nullable [] key,
+        String before,
+        boolean onlyDeleted,
+        byte @Nullable [] start,
+        @Nullable Integer limit) {
+      this(prefix, key, before, onlyDeleted, start, limit, null, null);
+    }
+
     @Override
     public String toString() {
       return RecordText.of(this);
@@ -50,7 +63,8 @@ public interface RevertRequests {
       summary = "Start reverting keys to an earlier state",
       description =
           "The job holds the history that it needs, and checks the quota before it writes. It keeps every"
-              + " later write and deletion of a client. The caller must be allowed to read and write the keys."
+              + " later write and deletion of a client. The caller must be allowed to read and write the keys;"
+              + " for a pattern, these are all keys that begin with its text before the first `*`."
               + " While it runs, a request for the same keys and state returns the same job.",
       status = 201)
   record StartRevert(
@@ -62,8 +76,20 @@ public interface RevertRequests {
       @Schema(value = BEFORE, maxLength = MAX_BEFORE, example = "1s") String before,
       @Schema("Only bring back deleted keys, and change no key that exists") boolean onlyDeleted,
       @Schema("Skip the keys whose earlier state the kept versions don't show, instead of failing")
-          @Nullable Boolean skipUndecided)
+          @Nullable Boolean skipUndecided,
+      @Schema(KeyMatch.PREFIXES) @Nullable List<byte[]> prefixes,
+      @Schema(KeyMatch.PATTERNS) @Nullable List<byte[]> patterns)
       implements AdminRequest<RevertInfo> {
+    /** Creates a request for one prefix or key. */
+    public StartRevert(
+        byte @Nullable [] prefix,
+        byte @Nullable [] key,
+        String before,
+        boolean onlyDeleted,
+        @Nullable Boolean skipUndecided) {
+      this(prefix, key, before, onlyDeleted, skipUndecided, null, null);
+    }
+
     /** Creates a request that fails if a key is undecided. */
     public StartRevert(
         byte @Nullable [] prefix, byte @Nullable [] key, String before, boolean onlyDeleted) {

@@ -132,6 +132,9 @@ public record RestoreActions(
             .setPriority(BackupActions.priority(call, request.priority()))
             .setUntilMs(untilMs(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
+    RequestedKeys.ofText(
+            request.prefix(), request.prefixes(), request.patterns(), backups.catalogs().current())
+        .ifPresent(keys -> restore.setSelected(keys.selected()).setPrefix(keys.commonPrefix()));
     return backups
         .requireBelowLimit(call.caller())
         .compose(isBelow -> backups.find(call, request.backup()))

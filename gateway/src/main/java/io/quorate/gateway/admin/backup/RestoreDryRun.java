@@ -82,6 +82,8 @@ record RestoreDryRun(
         warning.isEmpty() ? plan.warning() : warning,
         plan.comparison(),
         obstacle,
-        plan.tenants());
+        plan.tenants(),
+        plan.prefixes(),
+        plan.patterns());
   }
 }

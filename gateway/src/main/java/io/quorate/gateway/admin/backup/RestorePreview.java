@@ -22,7 +22,8 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.kv.KeySelector;
+import io.quorate.proto.kv.MatchTally;
 import io.quorate.proto.plan.RestorePlanner;
 import io.vertx.core.Future;
 import java.util.List;
@@ -111,7 +112,12 @@ public record RestorePreview(
             source(given, named),
             given.target(),
             at,
-            given.prefix());
+            given.prefix(),
+            given.prefixes(),
+            given.patterns());
+    Optional<RequestedKeys> keys =
+        RequestedKeys.ofText(
+            given.prefix(), given.prefixes(), given.patterns(), backups.catalogs().current());
     RestorePlan plan =
         new RestorePlanner(backups.catalogs().current(), request, backup)
             .plan(call.caller().isStaff());
@@ -120,34 +126,40 @@ public record RestorePreview(
         .compose(
             checked ->
                 plan.kind().equals("in_place")
-                    ? counted(checked, backup, call.caller())
+                    ? counted(checked, keys, backup, call.caller())
                     : Future.succeededFuture(checked));
   }
 
-  private Future<RestorePlan> counted(RestorePlan plan, BackupInfo backup, Principal caller) {
+  private Future<RestorePlan> counted(
+      RestorePlan plan, Optional<RequestedKeys> keys, BackupInfo backup, Principal caller) {
     String group = backup.group();
     int tenantId =
         group == null
             ? backups.catalogs().tenantOf(caller, plan.target()).getTenantId()
             : Principal.SYSTEM_TENANT_ID;
-    boolean isPart = plan.prefix() != null || group != null;
+    boolean isPart = plan.prefix() != null || keys.isPresent() || group != null;
     // Counts by prefix reveal the names of keys, so only callers who can restore the keys get them.
     if (!caller.has(Permission.BACKUP_RESTORE) || isSuspended(caller)) {
       return allKeys(tenantId, plan).map(all -> replacing(plan, all, isPart, null));
     }
     byte[] prefix = Objects.requireNonNullElse(plan.prefix(), "").getBytes(UTF_8);
+    List<KeySelector.Span> spans =
+        keys.map(requested -> KeySelector.of(requested.selected()).spans())
+            .orElseGet(() -> List.of(new KeySelector.Span(ByteString.copyFrom(prefix), false)));
     boolean mayRead =
-        !caller.isStaff() && caller.data().read().covers(prefix, KeyPrefix.end(prefix));
-    PreviewRestoreRequest request =
+        !caller.isStaff()
+            && spans.stream()
+                .allMatch(span -> caller.data().read().covers(span.start(), span.end()));
+    PreviewRestoreRequest.Builder request =
         PreviewRestoreRequest.newBuilder()
             .setBackupId(backup.backupId())
             .setTenantId(tenantId)
             .setGroup(Objects.requireNonNullElse(group, ""))
             .setUntilMs(RestoreChecks.moment(plan.at()))
-            .setPrefix(ByteString.copyFrom(prefix))
-            .build();
+            .setPrefix(ByteString.copyFrom(prefix));
+    keys.ifPresent(some -> request.setSelected(some.selected()).setPrefix(some.commonPrefix()));
     return client
-        .previewRestore(request)
+        .previewRestore(request.build())
         .recover(RestorePreview::notCompared)
         .compose(
             found -> {
@@ -191,7 +203,9 @@ public record RestorePreview(
         RestoreTally.changes(found.getCounts()),
         withNames ? keys : null,
         found.getIncomplete().isEmpty() ? null : found.getIncomplete(),
-        null);
+        null,
+        MatchTally.infos(found.getSelectorsList()),
+        withNames ? MatchTally.infos(found.getPrefixesList()) : List.of());
   }
 
   private Future<Long> allKeys(int tenantId, RestorePlan plan) {
@@ -229,6 +243,8 @@ public record RestorePreview(
         plan.warning(),
         comparison,
         plan.obstacle(),
-        plan.tenants());
+        plan.tenants(),
+        plan.prefixes(),
+        plan.patterns());
   }
 }

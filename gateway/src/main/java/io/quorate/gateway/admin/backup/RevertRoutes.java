@@ -27,6 +27,7 @@ import io.quorate.internal.v1.RevertScope;
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
@@ -44,6 +45,7 @@ import io.vertx.ext.web.Router;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,10 +89,18 @@ public record RevertRoutes(
   private Future<RevertPreview> preview(Call<PreviewRevert> call) {
     PreviewRevert request = call.request();
     RevertScope scope =
-        scope(call.caller(), request.prefix(), request.key(), request.onlyDeleted());
+        scope(
+            call.caller(),
+            request.prefix(),
+            request.key(),
+            RequestedKeys.of(
+                request.prefix(), request.prefixes(), request.patterns(), catalogs.current()),
+            request.onlyDeleted());
+    List<RevertScope> parts = RevertWorks.parts(scope);
     byte[] start =
-        Keys.checkBound(Objects.requireNonNullElse(request.start(), RevertWorks.start(scope)));
-    if (!RevertWorks.contains(scope, ByteString.copyFrom(start))) {
+        Keys.checkBound(
+            Objects.requireNonNullElse(request.start(), RevertWorks.start(parts.get(0))));
+    if (parts.stream().noneMatch(part -> RevertWorks.contains(part, ByteString.copyFrom(start)))) {
       throw QuorateException.invalid(
           "start", "invalid start: it must be the next_start of a page for the same keys");
     }
@@ -110,8 +120,16 @@ public record RevertRoutes(
   private Future<RevertInfo> start(Call<StartRevert> call, KeyedRateLimiter starts) {
     StartRevert request = call.request();
     RevertScope scope =
-        scope(call.caller(), request.prefix(), request.key(), request.onlyDeleted());
-    Authorizer.requireWrite(call.caller(), RevertWorks.start(scope), RevertWorks.end(scope));
+        scope(
+            call.caller(),
+            request.prefix(),
+            request.key(),
+            RequestedKeys.of(
+                request.prefix(), request.prefixes(), request.patterns(), catalogs.current()),
+            request.onlyDeleted());
+    for (RevertScope part : RevertWorks.parts(scope)) {
+      Authorizer.requireWrite(call.caller(), RevertWorks.start(part), RevertWorks.end(part));
+    }
     if (!FormatLevel.UNDO.isActiveIn(catalogs.current())) {
       throw ErrorCode.CONFLICT.error(
           "can't start a revert until all nodes are upgraded; finish the upgrade, or use `quorate kv revert` of the previous release");
@@ -134,22 +152,41 @@ public record RevertRoutes(
         .map(changed -> info(changed.getJob()));
   }
 
-  /** The keys of a request, which the caller must be allowed to read. */
-  private static RevertScope scope(
-      Principal caller, byte @Nullable [] prefix, byte @Nullable [] key, boolean onlyDeleted) {
-    if ((prefix == null) == (key == null)) {
-      throw QuorateException.invalid("name either a 'prefix' or a 'key'");
+  /** The keys of a request. The caller must be allowed to read all that can match. */
+  private RevertScope scope(
+      Principal caller,
+      byte @Nullable [] prefix,
+      byte @Nullable [] key,
+      Optional<RequestedKeys> several,
+      boolean onlyDeleted) {
+    if ((prefix == null && several.isEmpty()) == (key == null)) {
+      throw QuorateException.invalid(
+          "name either a 'prefix' or a 'key'; 'prefixes' and 'patterns' count as a prefix");
     }
-    byte[] keys = key == null ? Keys.checkBound(Objects.requireNonNull(prefix)) : Keys.check(key);
-    RevertScope scope =
+    RevertScope.Builder scope =
         RevertScope.newBuilder()
             .setTenantId(caller.tenantId())
-            .setKeys(ByteString.copyFrom(keys))
             .setOneKey(key != null)
-            .setOnlyDeleted(onlyDeleted)
-            .build();
-    Authorizer.requireRead(caller, keys, RevertWorks.end(scope));
-    return scope;
+            .setOnlyDeleted(onlyDeleted);
+    if (several.isPresent()) {
+      scope.setSelected(several.get().selected()).setKeys(several.get().commonPrefix());
+    } else {
+      scope.setKeys(
+          ByteString.copyFrom(
+              key == null ? Keys.checkBound(Objects.requireNonNull(prefix)) : Keys.check(key)));
+    }
+    // A request for just that key means it.
+    scope.setKeepsCompactionKey(key == null && hasCompactionKey(scope));
+    for (RevertScope part : RevertWorks.parts(scope.build())) {
+      Authorizer.requireRead(caller, RevertWorks.start(part), RevertWorks.end(part));
+    }
+    return scope.build();
+  }
+
+  private boolean hasCompactionKey(RevertScope.Builder scope) {
+    return RevertWorks.contains(scope, ByteString.copyFromUtf8(EtcdTenants.COMPACTION_KEY))
+        && FormatLevel.FLEET.isActiveIn(catalogs.current())
+        && catalogs.tenant(scope.getTenantId()).filter(EtcdTenants::isServed).isPresent();
   }
 
   private Future<RevertScope> resolve(RevertScope scope, String before) {
@@ -179,7 +216,10 @@ public record RevertRoutes(
   private static boolean maySee(Principal caller, JobRecord job) {
     RevertScope scope = job.getRevert().getScope();
     return RevertJob.reverts(job, caller.tenantId())
-        && caller.data().write().covers(RevertWorks.start(scope), RevertWorks.end(scope));
+        && RevertWorks.parts(scope).stream()
+            .allMatch(
+                part ->
+                    caller.data().write().covers(RevertWorks.start(part), RevertWorks.end(part)));
   }
 
   private static RevertInfo info(JobRecord job) {

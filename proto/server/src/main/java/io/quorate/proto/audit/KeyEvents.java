@@ -3,6 +3,7 @@ package io.quorate.proto.audit;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.AuditRecord;
+import io.quorate.internal.v1.SelectedKeys;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.proto.key.KeyPrefix;
@@ -42,6 +43,16 @@ public final class KeyEvents {
 
   public static String prefix(byte[] prefix) {
     return "prefix/" + text(prefix);
+  }
+
+  /** Names the first of several prefixes and patterns. The line's details have all. */
+  public static String selection(SelectedKeys selected) {
+    int others = selected.getPrefixesCount() + selected.getPatternsCount() - 1;
+    String first =
+        selected.getPrefixesCount() > 0
+            ? prefix(selected.getPrefixes(0).toByteArray())
+            : "pattern/" + text(selected.getPatterns(0).toByteArray());
+    return others == 0 ? first : first + " and " + others + " more";
   }
 
   static String range(byte[] start, byte[] end) {

@@ -5,6 +5,7 @@ import io.quorate.client.admin.RestoreChanges;
 import io.quorate.client.admin.RestoreComparison;
 import io.quorate.internal.v1.RestoreCounts;
 import io.quorate.internal.v1.RestoreDifferences;
+import io.quorate.proto.kv.MatchTally;
 import io.quorate.proto.kv.RevertEffect;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -24,6 +25,7 @@ public final class RestoreTally {
   private final RestoreCounts.Builder counts = RestoreCounts.newBuilder();
   private final Map<RevertEffect, NavigableSet<ByteString>> names =
       new EnumMap<>(RevertEffect.class);
+  private final MatchTally matches = new MatchTally();
   private long currentKeys;
   private String incomplete = "";
   private String failure = "";
@@ -31,6 +33,11 @@ public final class RestoreTally {
   /** Counts a key of the state that is replaced, whether or not it differs. */
   public void addCurrentKey() {
     currentKeys++;
+  }
+
+  /** The counts by prefix and pattern, which only a preview fills. */
+  public MatchTally matches() {
+    return matches;
   }
 
   public void add(byte[] key, RevertEffect effect) {
@@ -67,6 +74,7 @@ public final class RestoreTally {
   public void add(RestoreDifferences group) {
     counts.mergeFrom(sum(counts.build(), group.getCounts()));
     currentKeys += group.getCurrentKeys();
+    matches.add(group);
     for (RestoreDifferences.Key key : group.getKeysList()) {
       name(key.getKey(), RevertEffect.valueOf(key.getEffect().toUpperCase(Locale.ROOT)));
     }
@@ -87,6 +95,8 @@ public final class RestoreTally {
         RestoreDifferences.newBuilder()
             .setCounts(counts)
             .setCurrentKeys(currentKeys)
+            .addAllSelectors(matches.selectors())
+            .addAllPrefixes(matches.prefixes())
             .setIncomplete(incomplete)
             .setFailure(failure);
     names.forEach(

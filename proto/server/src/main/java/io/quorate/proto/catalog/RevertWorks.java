@@ -12,12 +12,14 @@ import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.kv.KeySelector;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.VersionRules;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Queries on revert jobs. Pure. */
@@ -26,6 +28,34 @@ public final class RevertWorks {
   public static final String KIND = "kv.revert";
 
   private RevertWorks() {}
+
+  /**
+   * Splits a scope into ascending ones of one prefix or key each, which have all keys that can
+   * match. The range of the whole scope has the keys between them too.
+   */
+  public static List<RevertScope> parts(RevertScope scope) {
+    if (!scope.hasSelected()) {
+      return List.of(scope);
+    }
+    return KeySelector.of(scope.getSelected()).spans().stream()
+        .map(
+            span ->
+                scope.toBuilder()
+                    .clearSelected()
+                    .setKeys(span.keys())
+                    .setOneKey(span.isOneKey())
+                    .build())
+        .toList();
+  }
+
+  /** Says which of the keys of a scope's {@link #parts} are reverted. */
+  public static Predicate<byte[]> filter(RevertScope scope) {
+    Predicate<byte[]> selected =
+        scope.hasSelected() ? KeySelector.of(scope.getSelected())::matches : key -> true;
+    return scope.getKeepsCompactionKey()
+        ? selected.and(key -> !EtcdTenants.isCompactionKey(key))
+        : selected;
+  }
 
   public static byte[] start(RevertScopeOrBuilder scope) {
     return scope.getKeys().toByteArray();
@@ -43,6 +73,9 @@ public final class RevertWorks {
 
   /** The target of the job and of its audit lines, such as {@code prefix/users/}. */
   public static String target(RevertScopeOrBuilder scope) {
+    if (scope.hasSelected()) {
+      return KeyEvents.selection(scope.getSelected());
+    }
     return scope.getOneKey() ? KeyEvents.key(start(scope)) : KeyEvents.prefix(start(scope));
   }
 
@@ -103,6 +136,10 @@ public final class RevertWorks {
 
   /** Whether the kept versions of a scope show each key that was deleted since their time. */
   public static boolean showsDeletions(RevertScope scope) {
+    return parts(scope).stream().allMatch(RevertWorks::partShowsDeletions);
+  }
+
+  private static boolean partShowsDeletions(RevertScope scope) {
     byte[] prefix = start(scope);
     return scope.getOneKey()
         || (rules(scope.getKept()).keepsAll(prefix)

@@ -101,13 +101,14 @@ public record BackupJob(JobRecord record) implements Job {
     String tenant = work.getTenant().getName();
     String scheduled = work.getKeep() > 0 ? " on schedule" : "";
     String subject = tenant.equals(Principal.SYSTEM_TENANT) ? "the cluster" : tenant;
+    String restore = work.hasSelected() ? "Restore some keys of " : "Restore ";
     return switch (BackupWorkKind.of(work)) {
       case TENANT_BACKUP, CLUSTER_BACKUP -> "Back up " + subject + scheduled;
       case GROUP_BACKUP -> "Back up the group " + work.getGroup() + scheduled;
       case NEW_TENANT_RESTORE, CLUSTER_RESTORE -> "Restore a backup into " + subject;
       case TRIAL_RESTORE -> "Test a backup of " + work.getSource();
-      case TENANT_IN_PLACE -> "Restore " + subject + " in place";
-      case GROUP_IN_PLACE -> "Restore the group " + work.getGroup() + " in place";
+      case TENANT_IN_PLACE -> restore + subject + " in place";
+      case GROUP_IN_PLACE -> restore + "the group " + work.getGroup() + " in place";
     };
   }
 

@@ -23,7 +23,8 @@ public record RevertJob(JobRecord record) implements Job {
   public List<Claim> claims() {
     RevertWork work = record.getRevert();
     List<Claim> claims = new ArrayList<>();
-    claims.add(Claim.keys(work.getYields() ? Use.YIELDING_REVERT : Use.REVERT, work.getScope()));
+    Use use = work.getYields() ? Use.YIELDING_REVERT : Use.REVERT;
+    RevertWorks.parts(work.getScope()).forEach(part -> claims.add(Claim.keys(use, part)));
     Stream.of(
             work.getScope().getTargetMap().keySet(),
             work.getScope().getReplacedMap().keySet(),

@@ -46,6 +46,10 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
       RestoreChecks.requireTarget(target, backup, catalog);
       return planned("in_place", target, target);
     }
+    if (request.prefixes() != null || request.patterns() != null) {
+      throw QuorateException.invalid(
+          "only a restore in place takes several prefixes or patterns; name its target, or give one prefix");
+    }
     if (backup.shards() == 0 && request.source() == null && into == null) {
       if (prefix() != null) {
         throw QuorateException.invalid(
@@ -88,7 +92,9 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
             .findFirst()
             .flatMap(RestoreChecks::damageOf)
             .orElse(null),
-        tenants);
+        tenants,
+        Objects.requireNonNullElse(request.prefixes(), List.of()),
+        Objects.requireNonNullElse(request.patterns(), List.of()));
   }
 
   private long estimatedSeconds() {

@@ -2,6 +2,7 @@ package io.quorate.storage.background.backup.restore;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.kv.MatchTally;
 import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Condition;
 import io.quorate.storage.background.backup.rows.KeyDifference;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,7 @@ final class InPlaceRestore {
           savedRevision,
           changes,
           ranges,
+          (key, effect) -> {},
           difference -> {
             byte[] storeKey = difference.storeKey();
             Version current = isUntouched ? difference.replaced() : view.get(storeKey, revision);
@@ -115,6 +118,10 @@ final class InPlaceRestore {
 
   /** Counts the differences from the current state, and writes nothing. */
   void preview(List<KeyRange> ranges) throws IOException {
+    MatchTally matches = reader.tally.matches();
+    if (reader.work.hasSelected()) {
+      matches.expect(targets.selector());
+    }
     WindowedChanges changes = changes();
     try (StateView view = reader.group.confirmedView()) {
       targets.requireShards(view);
@@ -123,16 +130,24 @@ final class InPlaceRestore {
           view.position().revision(),
           changes,
           ranges,
+          reader.work.hasSelected()
+              ? (key, effect) -> matches.add(targets.selector(), key, effect)
+              : (key, effect) -> {},
           difference -> reader.tally.add(difference.key(), difference.effect()));
     }
   }
 
-  /** Passes on each key whose version at a revision is not the wanted one. */
+  /**
+   * Passes on each key whose version at a revision is not the wanted one.
+   *
+   * @param matched gets each selected key of either state, also if it does not differ
+   */
   private void compare(
       StateView view,
       long revision,
       WindowedChanges changes,
       List<KeyRange> ranges,
+      BiConsumer<byte[], RevertEffect> matched,
       Consumer<KeyDifference> sink)
       throws IOException {
     try (MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
@@ -153,6 +168,9 @@ final class InPlaceRestore {
               reader.tally.addCurrentKey();
             }
             RevertEffect effect = effect(wanted, stored);
+            if (stored != null || effect != RevertEffect.NONE) {
+              matched.accept(key, effect);
+            }
             if (effect != RevertEffect.NONE) {
               Version next = effect == RevertEffect.DELETE ? null : wanted;
               sink.accept(new KeyDifference(place, key, effect, next, stored, revision, false));

@@ -1,6 +1,5 @@
 package io.quorate.storage.background.backup.restore;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
@@ -10,8 +9,8 @@ import io.quorate.proto.catalog.BackupWorkKind;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.kv.KeySelector;
 import io.quorate.storage.background.backup.rows.RoutedRows;
 import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
 import io.quorate.storage.background.backup.store.BackupTenants;
@@ -29,7 +28,8 @@ import java.util.stream.Stream;
 
 /** Says which rows of a backup one group restores, and into which of its shards. Immutable. */
 final class RestoreTargets {
-  private final BackupWork work;
+  private final KeySelector selector;
+  private final boolean hasAllKeys;
   private final BackupWorkKind kind;
 
   /** Keyed by the tenant's id in the backup. */
@@ -39,7 +39,8 @@ final class RestoreTargets {
   private record Target(TenantRecord tenant, int shardsBefore, List<ShardRangeRecord> routes) {}
 
   RestoreTargets(BackupWork work, BackupInfo backup, String groupId, CatalogView catalog) {
-    this.work = work;
+    this.selector = KeySelector.of(work);
+    this.hasAllKeys = work.getPrefix().isEmpty() && !work.hasSelected();
     this.kind = BackupWorkKind.of(work);
     if (kind.isOfOneTenant()) {
       BackupInfo.Tenant source = BackupTenants.source(backup, work.getSource());
@@ -61,6 +62,10 @@ final class RestoreTargets {
     if (!routes.isEmpty()) {
       targets.put(before, new Target(tenant, shardsBefore, routes));
     }
+  }
+
+  KeySelector selector() {
+    return selector;
   }
 
   /** The group's routes of the restored tenants. */
@@ -109,23 +114,28 @@ final class RestoreTargets {
   /** The store key ranges to read, ascending. */
   List<KeyRange> ranges() {
     // Each block of a file is checked against all ranges, so a group's many shards are read whole.
-    boolean isNarrowed = kind == BackupWorkKind.TENANT_IN_PLACE && !work.getPrefix().isEmpty();
+    boolean isNarrowed = kind == BackupWorkKind.TENANT_IN_PLACE && !hasAllKeys;
     return targets.entrySet().stream()
-        .flatMap(target -> isNarrowed ? rangesOfPrefix(target) : ranges(target))
+        .flatMap(target -> isNarrowed ? selectedRanges(target) : ranges(target))
         .filter(range -> !kind.isInPlace() || StoreKeys.isUserKey(range.start()))
         .sorted((left, right) -> Arrays.compareUnsigned(left.start(), right.start()))
         .toList();
   }
 
-  private Stream<KeyRange> rangesOfPrefix(Map.Entry<Integer, Target> entry) {
-    byte[] prefix = work.getPrefix().toByteArray();
+  private Stream<KeyRange> selectedRanges(Map.Entry<Integer, Target> entry) {
+    int tenantId = entry.getKey();
+    List<KeySelector.Span> spans = selector.spans();
     return entry.getValue().routes().stream()
         .flatMapToInt(RestoreTargets::shards)
-        .mapToObj(
+        .boxed()
+        .flatMap(
             shard ->
-                new KeyRange(
-                    StoreKeys.of(entry.getKey(), shard, prefix),
-                    StoreKeys.endOf(entry.getKey(), shard, KeyPrefix.end(prefix))));
+                spans.stream()
+                    .map(
+                        span ->
+                            new KeyRange(
+                                StoreKeys.of(tenantId, shard, span.start()),
+                                StoreKeys.endOf(tenantId, shard, span.end()))));
   }
 
   /** The key ranges to read from the files: all of the tenant's if the shard count differs. */
@@ -153,7 +163,7 @@ final class RestoreTargets {
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
     if (target == null
         || (kind.isInPlace() && (isKept || isLeftAlone(target, key)))
-        || !UnsafeByteOperations.unsafeWrap(key).startsWith(work.getPrefix())) {
+        || !selector.matches(key)) {
       return Optional.empty();
     }
     int shard = Shards.shardOf(key, target.tenant().getShards());

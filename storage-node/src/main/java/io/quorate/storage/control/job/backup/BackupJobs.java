@@ -244,7 +244,7 @@ public final class BackupJobs implements JobKind {
 
   /** A restore of all keys makes lost shards whole. A later loss would have failed the job. */
   private static void clearLostShards(BackupWork.Builder work, CatalogTransaction catalog) {
-    if (!work.getPrefix().isEmpty()) {
+    if (!work.getPrefix().isEmpty() || work.hasSelected()) {
       return;
     }
     if (work.hasScope()) {

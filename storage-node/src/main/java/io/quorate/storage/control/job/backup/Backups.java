@@ -17,12 +17,14 @@ import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Use;
+import io.quorate.proto.kv.KeySelector;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.control.admin.access.RestoredCopies;
 import io.quorate.storage.control.admin.tenant.BackupSchedules;
@@ -30,6 +32,7 @@ import io.quorate.storage.control.admin.tenant.TenantCreation;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.AffectedTenants;
 import io.quorate.storage.control.job.AffectedTenants.Affected;
@@ -163,6 +166,11 @@ final class Backups {
                 .setSource(tenant.getName())
                 .setUntilMs(request.getUntilMs())
                 .setPrefix(request.getPrefix()));
+    if (request.hasSelected()) {
+      FormatLevels.require(FormatLevel.FLEET, KeySelector.FEATURE, catalog);
+      job.getOverwriteBuilder().setSelected(request.getSelected());
+      KeySelector.auditDetails(request.getSelected()).forEach(catalog::detail);
+    }
     catalog.detail("saved", job.getBackup().getBackupId());
     LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
     return begin(job, catalog);

@@ -184,8 +184,11 @@ public final class RestorePreviews implements Service {
             .filter(one -> one.getTenantId() == request.getTenantId())
             .findFirst()
             .orElseThrow(() -> ErrorCode.NOT_FOUND.error("the tenant no longer exists"));
-    return BackupWork.newBuilder()
-        .setBackupId(request.getBackupId())
+    BackupWork.Builder work = BackupWork.newBuilder();
+    if (request.hasSelected()) {
+      work.setSelected(request.getSelected());
+    }
+    return work.setBackupId(request.getBackupId())
         .setTenant(tenant)
         .setSource(tenant.getName())
         .setGroup(request.getGroup())

@@ -28,6 +28,7 @@ import io.quorate.storage.data.group.KeptState;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,8 @@ public final class GroupRevert {
   private final Group group;
   private final long jobId;
   private final RevertScope scope;
+  private final List<RevertScope> parts;
+  private final Predicate<byte[]> isSelected;
   private final TenantRoute tenant;
   private final ShardLayout current;
   private final RevertHistory.Remote formerOwners;
@@ -76,6 +80,8 @@ public final class GroupRevert {
     this.group = group;
     this.jobId = job.getJobId();
     this.scope = job.getRevert().getScope();
+    this.parts = RevertWorks.parts(scope);
+    this.isSelected = RevertWorks.filter(scope);
     TenantRoute found = RoutingTable.of(catalog).find(scope.getTenantId());
     if (found == null) {
       throw ErrorCode.NOT_FOUND.error("the tenant was deleted");
@@ -132,16 +138,18 @@ public final class GroupRevert {
     try (StateView view = group.confirmedView()) {
       RevertHistory history = RevertHistory.of(group, view, jobId);
       for (int shard : owners.keySet()) {
-        RevertRead replaced = state(shard, owners, scope.getReplacedMap());
-        join(
-            history,
-            target(shard, earlierOwners),
-            replaced,
-            replaced.getRevision(),
-            key -> {
-              count(key.effect(), counts);
-              transaction.add(key);
-            });
+        for (RevertScope part : parts) {
+          RevertRead replaced = state(shard, part, owners, scope.getReplacedMap());
+          join(
+              history,
+              target(shard, part, earlierOwners),
+              replaced,
+              replaced.getRevision(),
+              key -> {
+                count(key.effect(), counts);
+                transaction.add(key);
+              });
+        }
       }
     }
     return transaction.commit(tenant) ? Optional.of(counts.build()) : Optional.empty();
@@ -218,12 +226,14 @@ public final class GroupRevert {
             // Until then, the group's usage does not include the shard either.
             throw ErrorCode.UNAVAILABLE.error("the group has not adopted the tenant's shards yet");
           }
-          compare(
-              history,
-              target(shard.getKey(), earlierOwners),
-              state(shard.getKey(), requestedOwners, scope.getReplacedMap()),
-              requested.endedBy(),
-              key -> sink.accept(view, key));
+          for (RevertScope part : parts) {
+            compare(
+                history,
+                target(shard.getKey(), part, earlierOwners),
+                state(shard.getKey(), part, requestedOwners, scope.getReplacedMap()),
+                requested.endedBy(),
+                key -> sink.accept(view, key));
+          }
         }
       }
     }
@@ -268,7 +278,7 @@ public final class GroupRevert {
           byte[] key = StoreKeys.keyOf(storeKey);
           RevertEffect effect =
               RevertEffect.of(entry(key, wanted), entry(key, replaced), scope.getOnlyDeleted());
-          if (effect != RevertEffect.NONE) {
+          if (effect != RevertEffect.NONE && isSelected.test(key)) {
             sink.accept(new KeyDifference(shard, key, effect, wanted, replaced, since, false));
           }
         });
@@ -296,13 +306,14 @@ public final class GroupRevert {
     return version == null ? 0 : version.value().length;
   }
 
-  private RevertRead target(int shard, Map<Integer, String> owners) {
-    RevertRead state = state(shard, owners, scope.getTargetMap());
+  private RevertRead target(int shard, RevertScope part, Map<Integer, String> owners) {
+    RevertRead state = state(shard, part, owners, scope.getTargetMap());
     return scope.hasKept() ? state.toBuilder().setKept(scope.getKept()).build() : state;
   }
 
-  /** The read of a shard's keys at a position. */
-  private RevertRead state(int shard, Map<Integer, String> owners, Map<String, Long> position) {
+  /** The read of a part's keys in a shard at a position. */
+  private RevertRead state(
+      int shard, RevertScope part, Map<Integer, String> owners, Map<String, Long> position) {
     String owner = Objects.requireNonNull(owners.get(shard));
     return RevertRead.newBuilder()
         .setJobId(jobId)
@@ -311,8 +322,8 @@ public final class GroupRevert {
         .setRevision(Objects.requireNonNull(position.get(owner)))
         .setRange(
             RevertRead.Range.newBuilder()
-                .setStart(scope.getKeys())
-                .setEnd(ByteString.copyFrom(RevertWorks.end(scope))))
+                .setStart(part.getKeys())
+                .setEnd(ByteString.copyFrom(RevertWorks.end(part))))
         .build();
   }
 

@@ -22,6 +22,7 @@ import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.job.RevertJob;
 import io.quorate.proto.job.Use;
+import io.quorate.proto.kv.KeySelector;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.watch.Positions;
@@ -80,6 +81,9 @@ public final class Reverts implements JobKind {
   private static JobRecord start(RevertScope requested, CatalogTransaction catalog) {
     String name = catalog.actor().getTenant();
     catalog.describe(RevertWorks.KIND, RevertWorks.target(requested)).setTenant(name);
+    if (requested.hasSelected()) {
+      FormatLevels.require(FormatLevel.FLEET, KeySelector.FEATURE, catalog);
+    }
     TenantRecord tenant = catalog.tenant(name);
     RevertScope scope =
         requested.hasKept() ? KeptScopes.withLosses(requested, tenant, catalog) : requested;
@@ -106,7 +110,7 @@ public final class Reverts implements JobKind {
         return job;
       }
     }
-    claims.require(Claim.keys(Use.REVERT, scope));
+    RevertWorks.parts(scope).forEach(part -> claims.require(Claim.keys(Use.REVERT, part)));
     // The quota check of one revert does not see the writes of another.
     boolean hasQuota =
         tenant.getStorageQuota().getMaxKeys() != 0 || tenant.getStorageQuota().getMaxBytes() != 0;
@@ -365,9 +369,10 @@ public final class Reverts implements JobKind {
     return details;
   }
 
-  /** The audit details that say to which state the keys return. */
+  /** The audit details that say which keys return to which state. */
   private static Map<String, String> origin(RevertScope scope) {
-    Map<String, String> details = new LinkedHashMap<>();
+    Map<String, String> details =
+        new LinkedHashMap<>(KeySelector.auditDetails(scope.getSelected()));
     if (scope.getAsOfMs() != 0) {
       details.put("time", Instant.ofEpochMilli(scope.getAsOfMs()).toString());
     }

@@ -3,16 +3,20 @@ package io.quorate.storage.control.job.revert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
+import io.quorate.internal.v1.SelectedKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.job.Use;
+import io.quorate.proto.kv.KeySelector;
 import io.quorate.proto.op.Lifetime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,6 +65,61 @@ final class RevertAcrossMovesTest {
         .setDeleted(deleted)
         .setSkipped(skipped)
         .build();
+  }
+
+  private static RevertScope.Builder selection(String prefix, String pattern) {
+    SelectedKeys selected =
+        SelectedKeys.newBuilder()
+            .addPrefixes(ByteString.copyFromUtf8(prefix))
+            .addPatterns(ByteString.copyFromUtf8(pattern))
+            .build();
+    return RevertScope.newBuilder()
+        .setSelected(selected)
+        .setKeys(KeySelector.of(selected).commonPrefix());
+  }
+
+  @Test
+  void onlySelectedKeysAreRevertedFromTheFormerOwner() throws InterruptedException {
+    Map<String, String> expected = new TreeMap<>(cluster.keys());
+    expected.keySet().removeIf(key -> key.startsWith("created"));
+    expected.put("overwritten3", "right");
+    assertThat(cluster.move("g2", 1, 2)).isTrue();
+
+    var unused =
+        cluster.begin(
+            selection("created", "over*3").putAllTarget(before).putAllReplaced(cluster.position()));
+
+    assertThat(cluster.finish().getRevert().getDone()).isEqualTo(counts(1, 8, 0));
+    assertThat(cluster.keys()).isEqualTo(expected);
+  }
+
+  @Test
+  void aSelectionClaimsOnlyTheKeysThatCanMatch() {
+    Map<String, Long> now = cluster.position();
+    var unused =
+        cluster.begin(selection("created", "same*").putAllTarget(before).putAllReplaced(now));
+
+    assertThatThrownBy(
+            () -> cluster.begin(selection("a", "same1").putAllTarget(before).putAllReplaced(now)))
+        .isInstanceOf(QuorateException.class);
+    assertThat(
+            cluster
+                .begin(selection("a", "deleted*").putAllTarget(before).putAllReplaced(now))
+                .hasRevert())
+        .isTrue();
+  }
+
+  @Test
+  void aSelectionIsRejectedUntilAllNodesKnowIt(@TempDir Path other) throws IOException {
+    try (RevertCluster older = new RevertCluster(other, FormatLevel.OPERATIONS)) {
+      assertThatThrownBy(
+              () ->
+                  older.begin(
+                      selection("a", "b*")
+                          .putAllTarget(older.position())
+                          .putAllReplaced(older.position())))
+          .hasMessageContaining("needs format level 16");
+    }
   }
 
   private void compact(String groupId) {

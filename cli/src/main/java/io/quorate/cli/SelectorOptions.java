@@ -1,0 +1,69 @@
+package io.quorate.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The prefixes and patterns of a restore in place or of a revert. A single prefix is sent as such,
+ * because earlier gateways reject the lists.
+ */
+public final class SelectorOptions {
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Only keys with this prefix; repeatable.")
+  List<String> prefixes = new ArrayList<>();
+
+  @Option(
+      names = "--pattern",
+      paramLabel = "PATTERN",
+      description =
+          "Only keys that match, such as '/registry/*/shop/'; repeatable. A * stands for any text without a slash."
+              + " Without a slash at its end, a pattern matches whole keys.")
+  List<String> patterns = new ArrayList<>();
+
+  public boolean isEmpty() {
+    return prefixes.isEmpty() && patterns.isEmpty();
+  }
+
+  /** Whether the request needs the lists. */
+  public boolean hasSeveral() {
+    return prefixes.size() > 1 || !patterns.isEmpty();
+  }
+
+  /** The request's {@code prefix}. */
+  public @Nullable String prefix() {
+    return isEmpty() || hasSeveral() ? null : prefixes.get(0);
+  }
+
+  /** The request's {@code prefixes}. */
+  public @Nullable List<String> prefixes() {
+    return hasSeveral() ? prefixes : null;
+  }
+
+  /** The request's {@code patterns}. */
+  public @Nullable List<String> patterns() {
+    return hasSeveral() ? patterns : null;
+  }
+
+  /** All prefixes, and then all patterns. */
+  public List<String> all() {
+    return Stream.concat(prefixes.stream(), patterns.stream()).toList();
+  }
+
+  /** These options as they are typed in a POSIX shell. */
+  public String arguments() {
+    return Stream.concat(
+            prefixes.stream().map(prefix -> argument("--prefix", prefix)),
+            patterns.stream().map(pattern -> argument("--pattern", pattern)))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static String argument(String name, String text) {
+    return name + (text.startsWith("-") ? "=" : " ") + Shell.quoted(text);
+  }
+}
