@@ -5,6 +5,7 @@ import { ifMatch, request } from '../api/api.js';
 import { curl, options } from '../api/commands.js';
 import { priorityField } from '../components/actions.js';
 import { timeHint } from '../components/format.js';
+import { SELECTION_FIELDS, selectionOptions, selectors } from '../components/selection.js';
 import { PRESETS, cronWords } from './cron.js';
 import { restorePlan } from './restore-plan.js';
 import { groupOf, inSentence, isTenant, scopeField } from './scope.js';
@@ -251,20 +252,25 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
   /** The values with which the restore was requested. @type {Record<string, any>} */
   let sent = {};
   /** @param {Record<string, any>} members */
-  const scope = ({ target = only, prefix }) =>
-    `${prefix ? `${prefix} of ` : ''}${saved.group ? 'group ' : ''}${target || 'a tenant'}`;
+  const named = (members) => [...(members.prefix ? [members.prefix] : []), ...selectors(members)];
+  /** @param {Record<string, any>} members */
+  const hasSeveral = (members) => selectors(members).length > 0;
+  /** @param {Record<string, any>} members */
+  const scope = ({ target = only, prefix, ...members }) =>
+    `${hasSeveral(members) ? 'the selected keys of ' : prefix ? `${prefix} of ` : ''}${saved.group ? 'group ' : ''}${target || 'a tenant'}`;
   return {
     title: `Restore ${scope({})} in place`,
     act: 'Replace the current keys',
     reword: (members) => ({
       title: `Restore ${scope(members)} in place`,
       ...(members.prefix ? { act: 'Replace the keys with this prefix' } : {}),
+      ...(hasSeveral(members) ? { act: 'Replace the selected keys' } : {}),
     }),
     shape: (members) => (sent = members),
     done: () => `Restored ${scope(sent)} in place`,
     advice: (job) =>
       job.saved_as
-        ? `To undo this, restore the backup ${job.saved_as} in place${sent.prefix ? `, with the prefix ${sent.prefix}` : ''}.`
+        ? `To undo this, restore the backup ${job.saved_as} in place${hasSeveral(sent) ? `, with the same prefixes and patterns: ${named(sent).join(', ')}` : sent.prefix ? `, with the prefix ${sent.prefix}` : ''}.`
         : '',
     method: 'POST',
     path: `${path}:restore-in-place`,
@@ -279,12 +285,13 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
     fields: [
       ...(only ? [] : [scopeField('Tenant', 'target', tenantsOf(saved))]),
       PREFIX,
+      ...SELECTION_FIELDS,
       ...laterTime(isArchived),
       priorityField(owned),
     ],
-    commands: ({ target = only, ...members }) => ({
-      cli: `quorate restore in-place ${backup} ${target}${options(members)}`,
-      curl: curl('POST', `${path}:restore-in-place`, { target, ...members }),
+    commands: ({ target = only, prefixes, patterns, ...members }) => ({
+      cli: `quorate restore in-place ${backup} ${target}${options(members)}${selectionOptions({ prefixes, patterns })}`,
+      curl: curl('POST', `${path}:restore-in-place`, { target, ...members, prefixes, patterns }),
     }),
   };
 }

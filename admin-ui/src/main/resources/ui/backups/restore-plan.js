@@ -5,6 +5,7 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { bytesOf } from '../api/bytes.js';
 import { bytes, count, dateTime, duration, list, plural } from '../components/format.js';
 import { firstNames } from '../components/parts.js';
+import { matchList } from '../components/selection.js';
 
 const NAMED_TENANTS = 20;
 
@@ -20,7 +21,7 @@ const EFFECTS = [
 export function restorePlan(plan) {
   const { comparison, prefix, at } = plan;
   if (plan.obstacle) return html`<p class="invalid">The restore can't run: ${plan.obstacle}.</p>`;
-  return html`${comparison ? differences(comparison) : nothing}${tenantList(plan.tenants ?? [])}
+  return html`${comparison ? differences(comparison) : nothing}${matchList('Selected keys', comparison?.selectors ?? [])}${matchList('Matched prefixes', comparison?.matched_prefixes ?? [])}${tenantList(plan.tenants ?? [])}
     <ul>
       <li>
         The backup is of ${dateTime(plan.created_at)} and has ${plural(plan.keys, 'key')}, ${bytes(plan.size_bytes)}.
@@ -34,7 +35,7 @@ export function restorePlan(plan) {
       ${plan.warning ? html`<li class="warn">Warning: ${plan.warning}.</li>` : nothing}
       <li>
         The restore takes about
-        ${duration(1000 * plan.estimated_seconds)}${prefix ? ' or less' : ''}${at ? ', and more for the changes' : ''}.
+        ${duration(1000 * plan.estimated_seconds)}${prefix || comparison?.selectors?.length ? ' or less' : ''}${at ? ', and more for the changes' : ''}.
       </li>
     </ul>`;
 }

@@ -20,6 +20,8 @@ function parsed({ kind }, text) {
       return parseSize(text);
     case 'grants':
       return JSON.parse(text);
+    case 'rows':
+      return text.split(/\r?\n/).filter((row) => row);
     case 'list':
       return text
         .split(',')

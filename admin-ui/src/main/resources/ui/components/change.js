@@ -59,7 +59,7 @@ import { asCommands } from './parts.js';
  * @property {string} member a path such as `quota.max_bytes` names the member of an object
  * @property {string} [value]
  * @property {string} [hint]
- * @property {'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants'} [kind]
+ * @property {'text' | 'time' | 'lines' | 'rows' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants'} [kind]
  * @property {boolean} [required]
  * @property {(members: Members) => boolean} [applies] whether it is shown and sent, given the other fields
  * @property {string[][]} [choices] pairs of a value and its words

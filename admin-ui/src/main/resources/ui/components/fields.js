@@ -32,6 +32,11 @@ export function fieldInput({ label: words, member, kind = 'text', value = '', hi
       >${words}<textarea name=${member} rows="8" spellcheck="false" ?required=${required}></textarea>
     </label>`;
   }
+  if (kind === 'rows') {
+    return html`<label
+      >${words}<textarea name=${member} rows="2" spellcheck="false" placeholder=${hint ?? ''}></textarea>
+    </label>`;
+  }
   if (choices && kind === 'list') {
     return html`<fieldset>
       <legend>${words}</legend>

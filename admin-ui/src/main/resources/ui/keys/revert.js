@@ -1,15 +1,18 @@
 // @ts-check
-// The dialog that reverts the keys with a prefix: it lists the keys that would change, starts the job, and shows its
-// result.
+// The dialog that reverts the keys of a folder, or of several prefixes and patterns: it lists the keys that would change,
+// starts the job, and shows its result.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { isPassing, request } from '../api/api.js';
 import { bytesOf, encodedText, label, prefixOption } from '../api/bytes.js';
 import { curl } from '../api/commands.js';
+import { membersOf } from '../components/actions.js';
 import { Dialog } from '../components/dialog.js';
+import { fieldInput } from '../components/fields.js';
 import { count, dateTime, plural, timeHint, zonedTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { NAMED_KEYS, asCommands, firstNames } from '../components/parts.js';
+import { SELECTION_FIELDS, addMatches, matchList, selectionOptions, selectors } from '../components/selection.js';
 
 /**
  * @typedef {Api['Key']} Text
@@ -37,8 +40,12 @@ class RevertDialog extends Dialog {
     super();
     /** @type {Uint8Array} */
     this.folder;
+    /** The keys that are reverted instead of the folder's, if it names any.
+     * @type {import('../components/selection.js').Selection} */
+    this.selection = {};
     /** The preview of the form's current values. @type {{asOf: string | null, position: string, onlyDeleted: boolean,
-     *   isPartial: boolean, warning: string | null, effects: Map<string, {keys: number, first: Text[]}>} | null} */
+     *   isPartial: boolean, warning: string | null, effects: Map<string, {keys: number, first: Text[]}>,
+     *   matches: Api['KeyMatch'][]} | null} */
     this.plan = null;
     /** @type {Revert | null} */
     this.revert = null;
@@ -66,7 +73,18 @@ class RevertDialog extends Dialog {
 
   /** @param {string} before @param {boolean} onlyDeleted */
   body(before, onlyDeleted) {
-    return { prefix: encodedText(this.folder), before, only_deleted: onlyDeleted };
+    const keys = this.hasSelection() ? this.selection : { prefix: encodedText(this.folder) };
+    return { ...keys, before, only_deleted: onlyDeleted };
+  }
+
+  hasSelection() {
+    return selectors(this.selection).length > 0;
+  }
+
+  /** @param {FormData} form */
+  previewChoice(form) {
+    this.selection = membersOf(SELECTION_FIELDS, ({ member }) => String(form.get(member) ?? ''));
+    return this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted'));
   }
 
   /** @param {string} before @param {boolean} onlyDeleted */
@@ -79,6 +97,7 @@ class RevertDialog extends Dialog {
     return this.attempt(async () => {
       const first = await read(before, null);
       const effects = new Map();
+      const matches = new Map();
       const endMs = performance.now() + PREVIEW_MS;
       let isPartial = false;
       for (let page = first; this.isConnected; page = await read(first.position, page.next_start)) {
@@ -87,6 +106,7 @@ class RevertDialog extends Dialog {
           if (seen.keys++ < NAMED_KEYS) seen.first.push(key);
           effects.set(effect, seen);
         }
+        addMatches(matches, page.matched_prefixes ?? []);
         isPartial = !!page.next_start;
         if (!isPartial || performance.now() > endMs) break;
       }
@@ -97,6 +117,7 @@ class RevertDialog extends Dialog {
         isPartial,
         warning: first.warning,
         effects,
+        matches: [...matches.values()],
       };
     });
   }
@@ -136,7 +157,7 @@ class RevertDialog extends Dialog {
     const chooses = !revert && !this.undoes && !this.undoesRevert;
     const verb = this.undoesRevert ? 'Undo the revert of' : this.undoes ? 'Undo the deletion of' : 'Revert';
     return this.frame(
-      `${verb} ${label(this.folder) || 'all keys'}`,
+      `${verb} ${this.hasSelection() ? 'the selected keys' : label(this.folder) || 'all keys'}`,
       html` ${
           chooses
             ? html`<label
@@ -151,7 +172,11 @@ class RevertDialog extends Dialog {
                 /></label>
                 <label class="check"
                   ><input name="only_deleted" type="checkbox" ?disabled=${busy} /> Only bring back deleted keys</label
-                >`
+                >
+                <details>
+                  <summary>Select other keys than those of this folder</summary>
+                  <fieldset ?disabled=${busy} aria-label="Selected keys">${SELECTION_FIELDS.map(fieldInput)}</fieldset>
+                </details>`
             : nothing
         }
         <div role="status">
@@ -162,7 +187,7 @@ class RevertDialog extends Dialog {
           plan && body && !revert
             ? asCommands({
                 curl: curl('POST', PATH, body),
-                cli: `quorate kv revert ${prefixOption(this.folder)} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}`,
+                cli: `quorate kv revert${this.hasSelection() ? selectionOptions(this.selection) : ` ${prefixOption(this.folder)}`} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}`,
               })
             : nothing
         }`,
@@ -184,8 +209,7 @@ class RevertDialog extends Dialog {
                 </button>`
               : nothing
           }`,
-      (form) =>
-        chooses ? this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')) : this.previewUndo(),
+      (form) => (chooses ? this.previewChoice(form) : this.previewUndo()),
     );
   }
 
@@ -224,6 +248,7 @@ class RevertDialog extends Dialog {
           );
         })}
       </ul>
+      ${matchList('Matched prefixes', plan.matches)}
     </div>`;
   }
 }

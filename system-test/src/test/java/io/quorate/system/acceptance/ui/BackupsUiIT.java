@@ -156,6 +156,25 @@ final class BackupsUiIT {
   }
 
   @Test
+  void aRestoreInPlaceShowsWhatItsPatternsMatch() throws IOException {
+    try (QuorateClient owner = cluster.client("default")) {
+      List<String> keys = List.of("picked/a/shop/x", "picked/b/shop/x", "picked/a/blog/x");
+      keys.forEach(key -> owner.kv().put(key, new byte[] {1}));
+      var unusedBackup = backUp();
+      keys.forEach(key -> owner.kv().delete(key));
+    }
+    open("default").chooseInFirstRow("Restore in place…");
+    screen.page.getByLabel("Several prefixes").fill("typo/");
+    screen.page.getByLabel("Patterns").fill("picked/*/shop/");
+    screen.waitForText("picked/*/shop/: 2 keys, 2 to bring back");
+    screen.waitForText("picked/b/shop/: 1 key, 1 to bring back");
+    screen.waitForText("typo/: 0 keys");
+    assertThat(screen.shoot("backups-patterns").axe()).isEmpty();
+    screen.typeAt("Type default to confirm", "default\n");
+    screen.waitForJob("Restored the selected keys of default in place. 2 keys brought back");
+  }
+
+  @Test
   void aTallDialogOpensAtItsTitle() throws IOException {
     Locator opener = open("system").button("Schedule…");
     screen.page.setViewportSize(1280, 400);

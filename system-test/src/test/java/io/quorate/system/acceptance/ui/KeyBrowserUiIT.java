@@ -307,6 +307,25 @@ final class KeyBrowserUiIT {
   }
 
   @Test
+  void aRevertTakesPatternsInsteadOfItsFolder() throws IOException {
+    kv.putAll(Map.of("picked/a/shop/x", "old", "picked/b/shop/x", "old", "picked/a/blog/x", "old"));
+    String position = kv.page("/v1/kv?prefix=picked/").required("position").asText();
+    kv.putAll(Map.of("picked/a/shop/x", "new", "picked/b/shop/x", "new", "picked/a/blog/x", "new"));
+    open("prefix=picked/").button("Revert…").click();
+    screen.page.getByLabel("To the state before").fill(position);
+    screen.page.getByText("Select other keys").click();
+    screen.page.getByLabel("Patterns").fill("picked/*/shop/\n");
+    screen.button("Preview").click();
+    screen.waitForText("picked/b/shop/: 1 key, 1 to change");
+    assertThat(screen.shoot("keys-revert-patterns").axe()).isEmpty();
+    screen.button("Revert 2 keys").click();
+    screen.waitForJob("2 restored, 0 deleted");
+    assertThat(kv.scan("picked/"))
+        .isEqualTo(
+            Map.of("picked/a/shop/x", "old", "picked/b/shop/x", "old", "picked/a/blog/x", "new"));
+  }
+
+  @Test
   void aRevertIsUndoneWithAButtonEvenIfAPreviewFails() throws IOException {
     kv.put("undo/a", "old");
     String position = kv.page("/v1/kv?prefix=undo/").required("position").asText();
