@@ -1,11 +1,12 @@
 package io.quorate.cli.bulk;
 
-
 import io.quorate.cli.CliException;
 import io.quorate.cli.Shell;
 import io.quorate.cli.output.Units;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.proto.etcd.EtcdSnapshotReader;
+import io.quorate.proto.etcd.InvalidSnapshotException;
 import io.quorate.proto.op.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts an export of etcd or Consul to NDJSON records in a temporary file. The records are used
@@ -35,13 +37,26 @@ final class Conversion {
   private long leased;
   private long flagged;
   private long oversized;
+  private long revision;
 
   /**
    * NDJSON lines, which can be read until the input is closed, and what their conversion found.
    *
    * @param bytes 0 if unknown
+   * @param revision that of an etcd snapshot; otherwise 0
    */
-  record Records(InputStream lines, long bytes, long leased, long oversized, long flagsDropped) {}
+  record Records(
+      InputStream lines,
+      long bytes,
+      long leased,
+      long oversized,
+      long flagsDropped,
+      long revision) {
+    /** Lines that need no conversion. */
+    Records(InputStream lines, long bytes) {
+      this(lines, bytes, 0, 0, 0, 0);
+    }
+  }
 
   private Conversion(BulkInput input, Shell shell) throws IOException {
     this.input = input;
@@ -53,12 +68,18 @@ final class Conversion {
    * Converts the whole input, and reports what the records lack.
    *
    * @param requireFlags whether a JSON array is taken for Consul's only if its records have flags
+   * @param leasedKeys gets the leases of a snapshot and their keys, which then have no lines
    */
-  static Records of(BulkInput input, ConversionOptions options, boolean requireFlags, Shell shell)
+  static Records of(
+      BulkInput input,
+      ConversionOptions options,
+      boolean requireFlags,
+      @Nullable LeasedKeys leasedKeys,
+      Shell shell)
       throws IOException {
     Conversion conversion = new Conversion(input, shell);
     if (input.format() == InputFormat.ETCD_SNAPSHOT) {
-      EtcdSnapshot.open(input.file()).forEach(input.scratch(), conversion::add);
+      conversion.readSnapshot(leasedKeys);
     } else if (!requireFlags || !JsonRecords.isArray(input)) {
       JsonExport.read(input, options.allowEmptyValues, requireFlags, conversion::add);
     } else if (JsonRecords.read(input, false, false, conversion::addLine)) {
@@ -78,14 +99,41 @@ final class Conversion {
     return conversion.records();
   }
 
+  /** Adds the live keys of a snapshot, the most recently written first. */
+  private void readSnapshot(@Nullable LeasedKeys leasedKeys) throws IOException {
+    try {
+      EtcdSnapshotReader snapshot = EtcdSnapshotReader.open(input.file());
+      revision = snapshot.revision();
+      if (leasedKeys != null) {
+        snapshot.forEachLease(leasedKeys::add);
+      }
+      SeenKeys seen = new SeenKeys(snapshot.versions(), input.scratch());
+      snapshot.forEachVersion(
+          (version, isDeletion) -> {
+            byte[] key = version.getKey().toByteArray();
+            if (seen.add(key) && !isDeletion) {
+              ForeignRecord record =
+                  new ForeignRecord(
+                      key, version.getValue().toByteArray(), version.getLease(), false);
+              if (leasedKeys == null
+                  || isOversized(record)
+                  || !leasedKeys.add(record, version.getCreateRevision())) {
+                add(record);
+              }
+            }
+          });
+    } catch (InvalidSnapshotException e) {
+      throw CliException.error(String.valueOf(e.getMessage()));
+    }
+  }
+
   private void add(ForeignRecord record) throws IOException {
     if (input.format() == InputFormat.ETCD_SNAPSHOT && EtcdTenants.isCompactionKey(record.key())) {
       shell.say(
           "left out compact_rev_key, which holds a revision of the old store; Kubernetes writes it again");
       return;
     }
-    if (record.key().length > Limits.MAX_KEY_BYTES
-        || record.value().length > Limits.MAX_VALUE_BYTES) {
+    if (isOversized(record)) {
       oversized++;
       if (oversized <= MAX_NAMED_KEYS) {
         shell.say(
@@ -109,6 +157,11 @@ final class Conversion {
       flagged++;
     }
     addLine(ApiJson.MAPPER.writeValueAsBytes(line));
+  }
+
+  private static boolean isOversized(ForeignRecord record) {
+    return record.key().length > Limits.MAX_KEY_BYTES
+        || record.value().length > Limits.MAX_VALUE_BYTES;
   }
 
   private void addLine(byte[] line) throws IOException {
@@ -156,6 +209,11 @@ final class Conversion {
 
   private Records records() throws IOException {
     return new Records(
-        Channels.newInputStream(records.position(0)), records.size(), leased, oversized, flagged);
+        Channels.newInputStream(records.position(0)),
+        records.size(),
+        leased,
+        oversized,
+        flagged,
+        revision);
   }
 }

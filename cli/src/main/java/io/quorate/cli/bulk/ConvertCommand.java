@@ -43,7 +43,7 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
     Thread onSignal = new Thread(this::markFailed, "convert-stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (BulkInput input = BulkInput.open(file, shell)) {
-      Conversion.Records records = Conversion.of(input, options, false, shell);
+      Conversion.Records records = Conversion.of(input, options, false, null, shell);
       records.lines().transferTo(shell.out());
       if (shell.out().checkError()) {
         throw new IOException("the output can't be written, so it is incomplete");

@@ -1,5 +1,7 @@
 package io.quorate.cli.bulk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Signals;
@@ -38,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "For a directory, or a .env, properties or YAML file, use `quorate kv push`.",
       "",
       "\"expires_in_ms\" becomes the key's time to live. Keys attached to a lease, such as locks",
-      "and elections, are skipped.",
+      "and elections, are skipped, unless --keep-leases takes them from a snapshot of etcd.",
       "",
       "FILE can also be the output of `etcdctl snapshot save`, `etcdctl get --prefix \"\" -w json`",
       "or `consul kv export`. Such a file is checked as a whole before a key is written. Any",
@@ -119,6 +121,12 @@ public final class ImportCommand extends ResultCommand {
           "Read each key first, and don't write it if it has the same value and no expiry.")
   boolean skipsEqual;
 
+  @Option(
+      names = "--keep-leases",
+      description =
+          "Grant the leases of an etcd snapshot with their remaining time, and import their keys.")
+  boolean keepsLeases;
+
   @Mixin DiffOption diff = new DiffOption();
   @Mixin ConversionOptions conversionOptions = new ConversionOptions();
 
@@ -151,11 +159,17 @@ public final class ImportCommand extends ResultCommand {
     UsageChecks.check("--connections", connections, 1, 64);
     UsageChecks.check("--retry-for", retryForSeconds, 0, Integer.MAX_VALUE);
     try (BulkInput in = BulkInput.open(input, shell)) {
-      return dryRun ? check(records(in)) : run(in);
+      UsageChecks.check(
+          !keepsLeases || in.format() == InputFormat.ETCD_SNAPSHOT,
+          "--keep-leases needs a snapshot of etcd, since no other format has leases");
+      LeasedKeys leased = keepsLeases ? new LeasedKeys(in.scratch(), prefix.getBytes(UTF_8)) : null;
+      return dryRun
+          ? check(records(in, leased), leased == null ? 0 : leased.count())
+          : run(in, leased);
     }
   }
 
-  private Records records(BulkInput in) throws IOException {
+  private Records records(BulkInput in, @Nullable LeasedKeys leased) throws IOException {
     if (in.format() == InputFormat.JSON_MAP && !isMap && !keepGoing) {
       throw CliException.error(
           in.name()
@@ -165,22 +179,23 @@ public final class ImportCommand extends ResultCommand {
       return Conversion.ofJson(in, isMap, jsonValues, shell);
     }
     if (in.format() != InputFormat.RECORDS && in.format() != InputFormat.JSON_MAP) {
-      return Conversion.of(in, conversionOptions, true, shell);
+      return Conversion.of(in, conversionOptions, true, leased, shell);
     }
     if (in.size() == 0 || dryRun || keepGoing) {
-      return new Records(in.stream(), in.size(), 0, 0, 0);
+      return new Records(in.stream(), in.size());
     }
     LineReader.check(in.stream(), in.name());
     if (in.size() <= CHECKED_FIRST_BYTES) {
       RecordParser.check(Channels.newInputStream(in.file().position(0)), in.name(), prefix);
     }
-    return new Records(Channels.newInputStream(in.file().position(0)), in.size(), 0, 0, 0);
+    return new Records(Channels.newInputStream(in.file().position(0)), in.size());
   }
 
-  private int run(BulkInput in) throws IOException, InterruptedException {
+  private int run(BulkInput in, @Nullable LeasedKeys leased)
+      throws IOException, InterruptedException {
     // A conversion can take minutes, so a missing login is reported first.
     var target = connection.open(shell, ConnectionOptions.Audience.DATA);
-    Records records = records(in);
+    Records records = records(in, leased);
     Progress progress = new Progress(shell, "imported", records.bytes());
     LineReader reader = new LineReader(records.lines());
     Kv kv = target.client().kv();
@@ -200,7 +215,9 @@ public final class ImportCommand extends ResultCommand {
     }
     BulkSender sender = BulkSender.connect(kv, retryFor);
     boolean replacesEtcd =
-        in.format() == InputFormat.ETCD_SNAPSHOT && sender.advice().shards() == 1 && raise(kv);
+        in.format() == InputFormat.ETCD_SNAPSHOT
+            && sender.advice().shards() == 1
+            && raise(kv, records.revision());
     ImportUndo undo = new ImportUndo(sender, target.client());
     // A resumed import has missed the state before its first write, and a compaction discards it.
     WindowWriter.Sender writes = start.lines() > 0 || replacesEtcd ? sender : undo;
@@ -221,6 +238,14 @@ public final class ImportCommand extends ResultCommand {
     Importer.Outcome outcome;
     try {
       outcome = importer.run();
+      if (leased != null) {
+        long expired = leased.write(kv, target.client().leases(), retryFor);
+        outcome =
+            new Importer.Outcome(
+                outcome.imported() + leased.count() - expired,
+                outcome.skipped() + expired,
+                outcome.rejected());
+      }
     } catch (CliException | QuorateException e) {
       progress.clear();
       resumption.interrupted();
@@ -234,7 +259,10 @@ public final class ImportCommand extends ResultCommand {
       var unused = kv.compact(0);
     }
     resumption.complete();
-    if (reader.line() == 0) {
+    if (leased == null && records.leased() > 0 && in.format() == InputFormat.ETCD_SNAPSHOT) {
+      shell.say("to import the keys with a lease too, add --keep-leases");
+    }
+    if (reader.line() == 0 && (leased == null || leased.count() == 0)) {
       shell.say("warning: " + in.name() + " has no records; check that its export succeeded");
     }
     Report report =
@@ -257,9 +285,13 @@ public final class ImportCommand extends ResultCommand {
    * Raises the revision before any key is written, so that no key gets a revision that it had in
    * etcd.
    */
-  private boolean raise(Kv kv) {
+  private boolean raise(Kv kv, long snapshotRevision) {
     try {
-      var unused = kv.raiseRevision();
+      if (kv.raiseRevision().values().stream().anyMatch(now -> now <= snapshotRevision)) {
+        shell.say(
+            "warning: the snapshot's revision is above the tenant's, so clients with a cache can miss changes; restart etcd's clients, or let an operator run: quorate cluster raise-revisions --above "
+                + snapshotRevision);
+      }
       return true;
     } catch (QuorateException e) {
       if (!Set.of(ErrorCode.NOT_FOUND, ErrorCode.OPERATION_UNKNOWN, ErrorCode.PERMISSION_DENIED)
@@ -316,7 +348,7 @@ public final class ImportCommand extends ResultCommand {
   }
 
   /** Runs a dry run: parses all lines and discards the requests. */
-  private int check(Records records) throws IOException, InterruptedException {
+  private int check(Records records, long leased) throws IOException, InterruptedException {
     Progress progress = new Progress(shell, "checked", records.bytes());
     ImportPreview existing = new ImportPreview(shell, diff, skipsEqual);
     ImportCheckpoint unsaved = new ImportCheckpoint(null, progress);
@@ -333,7 +365,7 @@ public final class ImportCommand extends ResultCommand {
             .run();
     progress.clear();
     Long overwritten = existing.read(() -> client().kv());
-    long imported = outcome.imported() - existing.unchanged();
+    long imported = outcome.imported() + leased - existing.unchanged();
     String text =
         "%s would be imported, %s rejected"
                 .formatted(Units.count(imported, "record"), Units.count(outcome.rejected(), "line"))

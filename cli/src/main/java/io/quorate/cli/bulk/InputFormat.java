@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.cli.CliException;
+import io.quorate.proto.etcd.EtcdSnapshotReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -49,7 +50,7 @@ enum InputFormat {
     if (bytes.startsWith("\u001f\u008b")) {
       return GZIP;
     }
-    if (EtcdSnapshot.isOne(head)) {
+    if (EtcdSnapshotReader.isOne(head)) {
       return ETCD_SNAPSHOT;
     }
     if (ETCD_V2_SNAPSHOT.matcher(bytes).lookingAt()) {

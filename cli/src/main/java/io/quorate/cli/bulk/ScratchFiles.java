@@ -1,7 +1,10 @@
 package io.quorate.cli.bulk;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.FileErrors;
 import io.quorate.cli.Shell;
+import io.quorate.proto.etcd.EntrySpool;
+import io.quorate.proto.op.Entry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,17 +14,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * Temporary files in {@code $TMPDIR}. They hold users' values, so only their owner can read them,
  * and they are unlinked when they are opened: not even a killed process leaves them behind. Not
  * thread-safe.
  */
-final class ScratchFiles implements Closeable {
+public final class ScratchFiles implements Closeable {
   private final Path directory;
   private final List<FileChannel> files = new ArrayList<>();
 
-  ScratchFiles(Shell shell) {
+  public ScratchFiles(Shell shell) {
     directory = Path.of(shell.variable("TMPDIR").orElse(System.getProperty("java.io.tmpdir")));
   }
 
@@ -48,6 +52,20 @@ final class ScratchFiles implements Closeable {
       }
     } catch (IOException e) {
       throw unwritable(e);
+    }
+  }
+
+  /** Creates a spool that sorts by a revision, and exists until {@link #close}. */
+  public EntrySpool spool(ToLongFunction<Entry> revision) throws IOException {
+    return new EntrySpool(create(), revision);
+  }
+
+  /** Adds an entry to a spool, and names the directory if that fails. */
+  public void add(EntrySpool spool, Entry entry) {
+    try {
+      spool.add(entry);
+    } catch (IOException e) {
+      throw CliException.error(String.valueOf(unwritable(e).getMessage()));
     }
   }
 

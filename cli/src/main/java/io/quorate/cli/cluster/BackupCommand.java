@@ -325,10 +325,14 @@ public final class BackupCommand extends CommandGroup {
       header = "Write the keys of a tenant from a backup to a file, without a cluster.",
       description = {
         "The backup is verified first. `quorate kv import` takes the file. Keys with a lease, and",
-        "keys that have expired, are left out."
+        "keys that have expired, are left out.",
+        "",
+        "With --format etcd, the file is a snapshot for `etcdutl snapshot restore`. It has the keys",
+        "with a lease too, and each lease gets 60 seconds. $TMPDIR needs space for a copy of the keys."
       },
       footer = {
         "  quorate backup extract acme-20261231-3f9a1c-12 keys.ndjson --directory /backups",
+        "  quorate backup extract k8s-20261231-3f9a1c-14 etcd.db --format etcd --directory /backups",
         "  quorate backup extract system-20261231-3f9a1c-13 - --tenant acme --config n1.yaml"
       })
   void extract(
@@ -340,8 +344,16 @@ public final class BackupCommand extends CommandGroup {
               names = "--tenant",
               paramLabel = "TENANT",
               description = "The tenant to extract, if the backup has several.")
-          @Nullable String tenant)
+          @Nullable String tenant,
+      @Option(
+              names = "--format",
+              paramLabel = "FORMAT",
+              defaultValue = "ndjson",
+              description = "ndjson or etcd (default: ${DEFAULT-VALUE}).")
+          String format)
       throws IOException {
+    boolean isEtcd = format.equals("etcd");
+    UsageChecks.check(isEtcd || format.equals("ndjson"), "--format must be ndjson or etcd");
     StoredBackups stored =
         store
             .open()
@@ -352,7 +364,11 @@ public final class BackupCommand extends CommandGroup {
     }
     String source = Objects.requireNonNullElse(tenant, "");
     long[] keys = new long[1];
-    WholeFile.write(shell, file, out -> keys[0] = stored.extract(backup, source, out));
+    BackupSnapshot snapshot = new BackupSnapshot(stored, backup, source, shell);
+    WholeFile.write(
+        shell,
+        file,
+        out -> keys[0] = isEtcd ? snapshot.writeTo(out) : stored.extract(backup, source, out));
     shell.say(keys[0] + " keys");
   }
 

@@ -1,6 +1,8 @@
 package io.quorate.proto.backup;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.op.Entry;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +25,18 @@ public interface StoredBackups {
    * @return the number of keys
    */
   long extract(String backupId, String tenant, OutputStream lines);
+
+  /**
+   * Verifies a backup, and reads a tenant's keys that have not expired by now, in no order.
+   *
+   * @param tenant may be empty when the backup has one tenant
+   */
+  void forEachKey(String backupId, String tenant, KeySink sink);
+
+  /** Receives the keys of a backup. */
+  interface KeySink {
+    void accept(Entry entry) throws IOException;
+  }
 
   /**
    * Opens backup stores. The storage node's jar provides this service; clients load it on demand.

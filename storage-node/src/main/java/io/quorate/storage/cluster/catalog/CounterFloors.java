@@ -16,9 +16,6 @@ public final class CounterFloors {
   /** A clock that shows an earlier time is wrong. Ids count from here, to stay short. */
   private static final long ORIGIN_MS = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
 
-  private static final long REVISION_ORIGIN_MS =
-      Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
-  private static final long REVISIONS_PER_MS = 100;
   private static final long REVISION_MARGIN = 1L << 32;
   private static final int ID_MARGIN = 1_000;
 
@@ -28,19 +25,14 @@ public final class CounterFloors {
   private CounterFloors() {}
 
   /**
-   * 100,000 for each second since 2026, which stays below {@link RevisionLimits#SHORT} until 2057.
-   * A group that an earlier version has raised to the Unix time in microseconds keeps that clock.
+   * The revision {@link RevisionLimits#byClock by the clock}, or a margin above the known one.
    *
    * @param known the highest revision, or earlier floor, that is known of the group
    * @throws QuorateException CONFLICT if revisions would come too close to 2^53
    */
   public static long revision(long known, long nowMs) {
     long micros = Math.multiplyExact(Math.max(nowMs, ORIGIN_MS), 1_000);
-    long byClock =
-        known >= ORIGIN_MS * 1_000
-            ? micros
-            : Math.max(
-                (nowMs - REVISION_ORIGIN_MS) * REVISIONS_PER_MS, 2 * RevisionLimits.IMPORT_FLOOR);
+    long byClock = RevisionLimits.byClock(known, nowMs);
     long floor = byClock > known ? byClock : known + REVISION_MARGIN;
     if (known < 0 || floor < 0 || Math.max(floor, micros) > RaiseRevision.MAX_FLOOR) {
       throw ErrorCode.CONFLICT.error(

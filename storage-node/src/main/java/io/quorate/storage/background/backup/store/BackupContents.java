@@ -2,6 +2,7 @@ package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.backup.StoredBackups.KeySink;
 import io.quorate.proto.key.Shards;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -50,40 +51,46 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
 
   /** Writes a tenant's keys as lines for an import, and returns their number. */
   long extract(String tenant, OutputStream lines) {
-    BackupInfo.Tenant source = BackupTenants.source(backup, tenant);
-    long nowMs = System.currentTimeMillis();
-    long keys = 0;
-    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
-      keys += store.access(() -> extract(part, source, nowMs, lines));
-    }
-    return keys;
+    long[] keys = {0};
+    forEachKey(
+        tenant,
+        entry -> {
+          if (entry.end().leaseId() == 0) {
+            Map<String, Object> record = new LinkedHashMap<>();
+            record.put("key", entry.key());
+            record.put("value", entry.value());
+            if (entry.end().hasTtl()) {
+              record.put("expires_in_ms", entry.end().expiresInMs());
+            }
+            lines.write(ApiJson.MAPPER.writeValueAsBytes(record));
+            lines.write('\n');
+            keys[0]++;
+          }
+        });
+    return keys[0];
   }
 
-  private long extract(
-      BackupInfo.Part part, BackupInfo.Tenant source, long nowMs, OutputStream lines)
+  /** Reads a tenant's keys that have not expired by now. */
+  void forEachKey(String tenant, KeySink sink) {
+    BackupInfo.Tenant source = BackupTenants.source(backup, tenant);
+    long nowMs = System.currentTimeMillis();
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      store.run(() -> read(part, source.tenantId(), nowMs, sink));
+    }
+  }
+
+  private void read(BackupInfo.Part part, int tenantId, long nowMs, KeySink sink)
       throws IOException {
-    long keys = 0;
     try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
-      int tenantId = source.tenantId();
       KeyRange all = StoreKeys.keysOf(tenantId, 0, Shards.MAX_SHARDS - 1);
       Iterator<Row> rows = LegacyParts.rows(reader, backup, part, tenantId, List.of(all));
       while (rows.hasNext()) {
         Row row = rows.next();
         Version version = row.versions().get(0);
-        long expiresAtMs = version.expiresAtMs();
-        if (version.leaseId() == 0 && (expiresAtMs == 0 || expiresAtMs > nowMs)) {
-          Map<String, Object> record = new LinkedHashMap<>();
-          record.put("key", StoreKeys.keyOf(row.key()));
-          record.put("value", version.value());
-          if (expiresAtMs > 0) {
-            record.put("expires_in_ms", expiresAtMs - nowMs);
-          }
-          lines.write(ApiJson.MAPPER.writeValueAsBytes(record));
-          lines.write('\n');
-          keys++;
+        if (version.expiresAtMs() == 0 || version.expiresAtMs() > nowMs) {
+          sink.accept(version.entry(StoreKeys.keyOf(row.key()), nowMs));
         }
       }
     }
-    return keys;
   }
 }

@@ -421,6 +421,11 @@ public final class BackupStore implements StoredBackups {
     return new BackupContents(this, verify(backupId)).extract(tenant, lines);
   }
 
+  @Override
+  public void forEachKey(String backupId, String tenant, KeySink sink) {
+    new BackupContents(this, verify(backupId)).forEachKey(tenant, sink);
+  }
+
   /** Deletes a backup, or what is left of one that was never completed. */
   public void delete(String backupId) {
     backend.listed().invalidate(requireId(backupId));
