@@ -37,6 +37,7 @@ export const ACTIONS = {
   'kv.delete_range': 'Delete the range of keys "%"',
   'kv.purge': 'Purge the kept versions of "%"',
   'kv.revert': 'Revert the keys "%"',
+  'kv.snapshot': "Save a snapshot in etcd's format",
   'log.truncate': 'Truncate the Raft logs of %',
   'machine.join': 'Register the machine %',
   'machine.remove': 'Remove the machine %',

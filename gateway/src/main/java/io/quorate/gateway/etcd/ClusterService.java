@@ -44,9 +44,6 @@ record ClusterService(TenantStore store, TenantIndex tenants, EtcdConfig config)
         "Defragment maintenance/defragment",
         empty,
         (call, request) -> state(call).map(now -> call.response(now.revision())));
-    maintenance.unimplemented(
-        "Snapshot maintenance/snapshot",
-        "there are no snapshots in etcd's format; back the tenant up with: quorate backup create");
     String verified = "replicas compare their checksums by themselves; see: quorate cluster health";
     maintenance.unimplemented("Hash maintenance/hash", verified);
     maintenance.unimplemented("HashKV maintenance/hashkv", verified);

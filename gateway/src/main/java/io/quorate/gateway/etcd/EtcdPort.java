@@ -2,6 +2,7 @@ package io.quorate.gateway.etcd;
 
 import io.opentelemetry.api.trace.Span;
 import io.quorate.etcd.v3.AuthenticateRequest;
+import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.SecretSignIn;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.data.DataPlane;
@@ -82,6 +83,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
       DelayingAdmission limits,
       CatalogSource catalogs,
       CatalogClient catalog,
+      AuditTrail trail,
       SecretSignIn signIn,
       GatewayMetrics metrics,
       Traces traces,
@@ -115,6 +117,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     RenumberedKeys renumbered = new RenumberedKeys(ranges, parts.catalogs());
     new QueueService(kv, ranges, leases, parts.watches(), renumbered).bind(all);
     new ClusterService(store, tenants, config).bind(all);
+    new SnapshotService(ranges, parts.trail(), clock).bind(all);
     users.bind(all);
     new RoleService(parts.catalog(), users).bind(all);
     for (Endpoint<?> endpoint : all) {

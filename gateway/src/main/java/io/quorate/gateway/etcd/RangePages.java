@@ -57,10 +57,20 @@ final class RangePages {
 
   /** Reads the same rows again, after at least one page. */
   RangePages again() {
-    RangePages again = new RangePages(store, tenantId, query, requested);
+    return again(query);
+  }
+
+  /** Reads other rows at the same revision, after at least one page. */
+  RangePages again(RangeQuery other) {
+    RangePages again = new RangePages(store, tenantId, other, requested);
     again.revision = revision;
     again.tenantRevision = tenantRevision;
     return again;
+  }
+
+  /** The revision of the reads, after at least one page. */
+  long groupRevision() {
+    return revision;
   }
 
   /** The tenant's revision when the first page was read. */
@@ -81,7 +91,7 @@ final class RangePages {
           }
           return isOver.getAsBoolean()
               ? EtcdError.STOPPED.failure()
-              : next().compose(page -> sink.apply(page).map(true));
+              : explained(next()).compose(page -> sink.apply(page).map(true));
         });
   }
 
@@ -90,7 +100,8 @@ final class RangePages {
     return isExhausted || rows >= query.limit();
   }
 
-  private Future<List<Entry>> next() {
+  /** Reads the next page. It may be called again after a failure, which has the group's error. */
+  Future<List<Entry>> next() {
     int limit = (int) Math.min(query.limit() - rows, Limits.MAX_SCAN_ROWS);
     return read(epoch ->
             new ReadOperation.Scan(
@@ -110,19 +121,22 @@ final class RangePages {
   private Future<ReadResult> read(LongFunction<ReadOperation> read) {
     return store
         .readKeys(tenantId, requested, tenantRevision != 0, read)
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    requested == 0 && Problems.codeOf(failure) == ErrorCode.REVISION_COMPACTED
-                        ? EtcdException.own(
-                            GrpcStatus.UNAVAILABLE,
-                            "the group was compacted while the range was read; retry")
-                        : failure))
         .map(
             found -> {
               tenantRevision = tenantRevision == 0 ? found.tenantRevision() : tenantRevision;
               return found.result();
             });
+  }
+
+  private <T> Future<T> explained(Future<T> read) {
+    return read.recover(
+        failure ->
+            Future.failedFuture(
+                requested == 0 && Problems.codeOf(failure) == ErrorCode.REVISION_COMPACTED
+                    ? EtcdException.own(
+                        GrpcStatus.UNAVAILABLE,
+                        "the group was compacted while the range was read; retry")
+                    : failure));
   }
 
   private List<Entry> received(ReadResult.Page page) {
@@ -159,7 +173,11 @@ final class RangePages {
               }
               return isOver.getAsBoolean()
                   ? EtcdError.STOPPED.failure()
-                  : read(epoch -> new ReadOperation.Count(tenantId, 0, epoch, revision, start, end))
+                  : explained(
+                          read(
+                              epoch ->
+                                  new ReadOperation.Count(
+                                      tenantId, 0, epoch, revision, start, end)))
                       .map(result -> counted((ReadResult.Counted) result));
             })
         .map(

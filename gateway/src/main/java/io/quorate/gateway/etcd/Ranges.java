@@ -171,7 +171,7 @@ record Ranges(TenantStore store, DataPlane plane) {
   }
 
   /** Completes when a write has left, and the tenant may be sent the next one. */
-  private Future<Void> paced(EtcdCall call, Future<Void> written) {
+  Future<Void> paced(EtcdCall call, Future<Void> written) {
     return written.compose(done -> whenRoom(call));
   }
 

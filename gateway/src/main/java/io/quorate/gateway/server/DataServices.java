@@ -15,6 +15,7 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 import static io.vertx.core.http.HttpMethod.PUT;
 
+import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.bulk.BulkRoute;
@@ -237,6 +238,7 @@ final class DataServices {
             new DelayingAdmission(shared.meters(), admission, metrics, plane.dispatcher().timer()),
             parts.catalog(),
             parts.client(),
+            new AuditTrail(parts.vertx(), parts.client()),
             shared.modules().secretSignIn(parts, plane.access()),
             metrics,
             shared.traces(),
