@@ -19,16 +19,14 @@ import java.util.Base64;
 public final class JsonBytes {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] BASE64_OPEN = "{\"base64\":\"".getBytes(StandardCharsets.US_ASCII);
+  private static final int SHORT_BYTES = 512;
 
   private JsonBytes() {}
 
   /** Writes {@code bytes} as a string, or as a base64 object if they are not valid UTF-8. */
   public static void write(ByteSink out, byte[] bytes) {
     if (!isUtf8(bytes)) {
-      out.write(BASE64_OPEN);
-      out.write(Base64.getEncoder().encode(bytes));
-      out.write('"');
-      out.write('}');
+      writeBase64(out, bytes);
       return;
     }
     out.write('"');
@@ -43,6 +41,31 @@ public final class JsonBytes {
     }
     out.write(bytes, from, bytes.length - from);
     out.write('"');
+  }
+
+  /**
+   * As {@link #write}, but a long value with many control characters becomes base64 too. Their
+   * escapes take six bytes each, so a valid value could exceed the limit of a request.
+   */
+  static void writeBounded(ByteSink out, byte[] bytes) {
+    int controls = 0;
+    if (bytes.length > SHORT_BYTES) {
+      for (byte b : bytes) {
+        controls += b >= 0 && b < 0x20 ? 1 : 0;
+      }
+    }
+    if (controls > bytes.length / 10) {
+      writeBase64(out, bytes);
+    } else {
+      write(out, bytes);
+    }
+  }
+
+  private static void writeBase64(ByteSink out, byte[] bytes) {
+    out.write(BASE64_OPEN);
+    out.write(Base64.getEncoder().encode(bytes));
+    out.write('"');
+    out.write('}');
   }
 
   private static void escape(ByteSink out, byte b) {

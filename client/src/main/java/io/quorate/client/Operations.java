@@ -320,13 +320,13 @@ public final class Operations {
     }
     text((branch.kinds.isEmpty() ? "{\"" : ",{\"") + kind.apiName() + "\":{\"" + member + "\":");
     branch.kinds.add(kind);
-    JsonBytes.write(branch.json, value);
+    JsonBytes.writeBounded(branch.json, value);
     return this;
   }
 
   private Operations bytes(String member, byte[] value) {
     text(",\"" + member + "\":");
-    JsonBytes.write(branch.json, value);
+    JsonBytes.writeBounded(branch.json, value);
     return this;
   }
 

@@ -18,6 +18,14 @@ class TransactionTest {
   private static final byte[] ODD = {(byte) 0xff};
 
   @Test
+  void theLargestValueOfControlCharactersFitsIntoARequest() {
+    byte[] zeros = new byte[Limits.MAX_VALUE_BYTES];
+
+    assertThat(Transaction.always().put("k", zeros).build().toJson().length)
+        .isLessThan(Limits.MAX_REQUEST_BYTES);
+  }
+
+  @Test
   void allComparisonsAreWritten() {
     assertThat(
             json(
