@@ -10,6 +10,7 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.etcd.migrate.MigrateCommand;
 import io.quorate.cli.identity.TenantOption;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "etcd",
     header = "Connect clients of etcd's API to a tenant.",
-    subcommands = SharedCaCommand.class,
+    subcommands = {SharedCaCommand.class, MigrateCommand.class},
     footer = {
       "  quorate etcd show",
       "  quorate etcd client kube-apiserver --tenant k8s",

@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.etcd.EtcdCluster;
+import io.quorate.system.etcd.OldEtcd;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Programs;
 import io.quorate.testreport.SlowTest;
@@ -26,7 +27,8 @@ final class EtcdGuideIT {
   void everyCommandWorks() throws Exception {
     List.of("etcd", "etcdctl", "openssl").forEach(Programs::assume);
     try (EtcdCluster etcd = startWithOneNode("etcd-guide");
-        Runbook guide = new Runbook(etcd.cluster(), "docs/ETCD.md")) {
+        Runbook guide = new Runbook(etcd.cluster(), "docs/ETCD.md");
+        OldEtcd old = new OldEtcd(guide.directory().resolve("old"))) {
       assertThat(guide.sections())
           .containsExactly(
               "Try it",
@@ -40,7 +42,10 @@ final class EtcdGuideIT {
       guide.instead(
           "^etcdctl (put|get)",
           command -> guide.command(command + " --command-timeout 60s --endpoints " + etcd.url()));
-      guide.instead("snapshot save", command -> saveSnapshot(guide, command));
+      old.ctl("put old kept").orFail();
+      // These commands need the reader's directory, and so a shell.
+      guide.replace("OLD_ETCD", () -> '"' + old.url().toString() + '"');
+      guide.command("echo 'touch repointed' > repoint && chmod +x repoint");
       guide.replace("GATEWAY_URL", () -> etcd.cluster().url().toString());
       Files.writeString(guide.directory().resolve("ann.password"), "a long secret phrase");
       guide.command(NEW_AUTHORITY);
@@ -49,6 +54,7 @@ final class EtcdGuideIT {
       assertThat(guide.run("Create a tenant", "Connect Patroni"))
           .contains("--user=k8s/etcd-client:qk_", "--user=postgres/etcd-client:qk_");
       assertThat(guide.run("Move from etcd", "Sign in")).contains("client CA  CN=etcd-ca");
+      assertThat(guide.directory().resolve("repointed")).exists();
       assertThat(
               guide.command(
                   "etcdctl get old -w fields --dial-timeout 60s --command-timeout 60s --user 'moved/ann:a long secret phrase' --endpoints "
@@ -88,29 +94,5 @@ final class EtcdGuideIT {
 
   private static EtcdCluster startWithOneNode(String name) throws Exception {
     return EtcdCluster.start(name, new DevCluster.Options(1, 1, Map.of(), false).forBusyMachine());
-  }
-
-  /** Unix sockets in the reader's directory need no free ports. */
-  private static void saveSnapshot(Runbook guide, String command) throws Exception {
-    String url = "unix://old:1";
-    Process old =
-        new ProcessBuilder(
-                "etcd",
-                "--listen-client-urls",
-                url,
-                "--advertise-client-urls",
-                url,
-                "--listen-peer-urls",
-                "unix://old:2")
-            .directory(guide.directory().toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(guide.directory().resolve("etcd.log").toFile())
-            .start();
-    try {
-      guide.await("etcdctl --endpoints " + url + " put old kept", "OK");
-      guide.command(command.replace("OLD_ETCD", url));
-    } finally {
-      old.destroyForcibly().waitFor();
-    }
   }
 }
