@@ -8,6 +8,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertWork;
+import io.quorate.internal.v1.SelectedKeys;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.op.Author;
@@ -54,6 +55,33 @@ final class RestoreDetectorTest {
     assertThat(detector.isRestoring(catalog(7, revert(2, "app0", true)), 0)).isFalse();
     assertThat(detector.isRestoring(catalog(0, revert(3, "", true)), 0)).isFalse();
     assertThat(detector.isRestoring(catalog(0, revert(2, "", false)), 0)).isFalse();
+  }
+
+  @Test
+  void theKeysBetweenTheSelectedPrefixesDoNotCount() {
+    SelectedKeys.Builder selected =
+        SelectedKeys.newBuilder()
+            .addPrefixes(ByteString.copyFromUtf8("a/"))
+            .addPatterns(ByteString.copyFromUtf8("b/*/"));
+    assertThat(jobs(selected)).noneMatch(job -> detector.isRestoring(catalog(7, job), 0));
+    selected.addPatterns(ByteString.copyFromUtf8("ap*/x"));
+    assertThat(jobs(selected)).allMatch(job -> detector.isRestoring(catalog(7, job), 0));
+  }
+
+  /** A revert and a restore that write the selected keys. */
+  private static List<JobRecord> jobs(SelectedKeys.Builder selected) {
+    JobRecord.Builder revert = revert(2, "", true).toBuilder();
+    revert.getRevertBuilder().getScopeBuilder().setSelected(selected);
+    JobRecord.Builder restore = JobRecord.newBuilder().setJobId(7);
+    restore
+        .getOverwriteBuilder()
+        .setRestore(true)
+        .setOverwrite(true)
+        .addGroups("g1")
+        .setSelected(selected)
+        .getTenantBuilder()
+        .setTenantId(2);
+    return List.of(revert.build(), restore.build());
   }
 
   @Test

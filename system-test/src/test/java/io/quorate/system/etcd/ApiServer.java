@@ -74,6 +74,19 @@ final class ApiServer implements AutoCloseable {
             "ok"::equals);
   }
 
+  /** Writes the file with which other programs of Kubernetes reach this server. */
+  Path writeKubeconfig(Path file) throws IOException {
+    return Files.writeString(
+        file,
+        """
+        {"apiVersion": "v1", "kind": "Config", "current-context": "test",
+         "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
+         "clusters": [{"name": "test", "cluster": {"server": "https://127.0.0.1:%s", "certificate-authority": "%s"}}],
+         "users": [{"name": "test", "user": {"token": "%s"}}]}
+        """
+            .formatted(port, ca.toAbsolutePath(), token));
+  }
+
   /** Creates a config map; false if the server reports an error other than that it exists. */
   boolean create(String name) throws IOException, InterruptedException {
     String response =

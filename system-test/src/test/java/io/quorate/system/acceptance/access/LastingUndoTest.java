@@ -19,6 +19,8 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -173,6 +175,34 @@ final class LastingUndoTest {
     assertThat(scope.getSkipUndecided()).isTrue();
     assertThat(Instant.ofEpochMilli(scope.getFallback().getBeforeMs())).isEqualTo(time);
     assertThat(RevertWorks.rules(scope.getFallback()).keepsAll(RevertWorks.start(scope))).isTrue();
+  }
+
+  @Test
+  void aSelectionNeedsRulesOnlyForItsOwnKeys() throws IOException {
+    run("kv version-rule set some/a/ 3");
+    run("kv version-rule set some/c/ 3");
+    List<String> folders = List.of("some/a/", "some/b/", "some/c/");
+    for (String folder : folders) {
+      push(folder, 2, "good");
+    }
+    String time = push("some/a/", 2, "bad");
+    push("some/b/", 2, "bad");
+    push("some/c/", 2, "bad");
+    Map<String, String> bad = scan("some/", "value");
+    endWindow();
+
+    String revert = "kv revert --pattern some/c/*1 --prefix some/a/ --before " + time;
+    assertThat(run(revert + " --dry-run")).contains("some/c/1: 1 key", "3 restored");
+    assertThat(rejected(revert + " --yes --prefix some/b/"))
+        .contains("no version rule has covered");
+    String reverted = run(revert + " --yes");
+    Map<String, String> expected = new HashMap<>(bad);
+    expected.putAll(Map.of("some/a/0", "good", "some/a/1", "good", "some/c/1", "good"));
+    assertThat(scan("some/", "value")).isEqualTo(expected);
+
+    endWindow();
+    undo(reverted.replace("'", ""));
+    assertThat(scan("some/", "value")).isEqualTo(bad);
   }
 
   @Test

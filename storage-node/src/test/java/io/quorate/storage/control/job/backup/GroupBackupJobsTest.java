@@ -2,6 +2,7 @@ package io.quorate.storage.control.job.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
@@ -169,6 +170,26 @@ final class GroupBackupJobsTest {
     }
     assertThat(job.getResult()).isEqualTo("ok");
     assertThat(LostShards.text(read().tenant("acme"))).isEqualTo("1-2");
+  }
+
+  @Test
+  void lostShardsStayLostAfterARestoreOfPrefixesThatShareNothing() {
+    TenantRecord acme = create("acme");
+    catalog.put(CatalogKeys.tenant("acme"), LostShards.with(acme, 0, 2, true));
+    CatalogChange.Builder restore = CatalogChange.newBuilder();
+    restore
+        .getRestoreInPlaceBuilder()
+        .setBackupId("b")
+        .setTenant("acme")
+        .getSelectedBuilder()
+        .addPrefixes(ByteString.copyFromUtf8("a"))
+        .addPrefixes(ByteString.copyFromUtf8("b"));
+    JobRecord job = change(restore).getJob();
+    for (String groupId : List.of("g1", "meta", "meta", "g1")) {
+      job = advance(job, groupId, "");
+    }
+    assertThat(job.getResult()).isEqualTo("ok");
+    assertThat(LostShards.text(read().tenant("acme"))).isEqualTo("0-2");
   }
 
   @Test
