@@ -113,7 +113,8 @@ public final class JobCommand extends CommandGroup {
       header = "Cancel a job.",
       description =
           "Membership changes in progress are rolled back. A restore into a new tenant deletes that"
-              + " tenant; an in-place restore or a revert keeps the keys it has already written.",
+              + " tenant; an in-place restore or a revert keeps the keys it has already written,"
+              + " unless it has paused its tenant.",
       footer = "  quorate job cancel 12")
   void cancel(
       @Mixin ResultOptions options,

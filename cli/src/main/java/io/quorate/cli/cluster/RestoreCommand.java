@@ -169,7 +169,8 @@ public final class RestoreCommand extends CommandGroup {
       header = "Cancel a restore.",
       description = {
         "A restore into a new tenant deletes that tenant. An in-place restore keeps the keys it",
-        "has already written; to undo them, restore the backup that it made before it started."
+        "has already written; to undo them, restore the backup that it made before it started.",
+        "A paused tenant of etcd's API keeps its earlier keys."
       },
       footer = "  quorate restore cancel 12")
   void cancel(
@@ -250,8 +251,9 @@ public final class RestoreCommand extends CommandGroup {
       description = {
         "The current keys are backed up first; restore that backup to undo this. Then keys that",
         "differ are written, and those that the backup lacks are deleted, one by one while the",
-        "tenant stays online. Keys with a lease are not changed. A group's backup goes to wherever its",
-        "shards are now, also after the group was removed."
+        "tenant stays online. A tenant of etcd's API is paused instead, and restored in one step. Keys",
+        "with a lease are not changed. A group's backup goes to wherever its shards are now, also",
+        "after the group was removed."
       },
       footer = {
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme",
@@ -267,6 +269,11 @@ public final class RestoreCommand extends CommandGroup {
               description = "The tenant whose keys are replaced; for a group's backup, the group.")
           String target,
       @Mixin SelectorOptions keys,
+      @Option(
+              names = "--online",
+              description =
+                  "Don't pause a tenant of etcd's API. Its clients then see the keys change one by one.")
+          boolean online,
       @Mixin RunOptions run) {
     Supplier<PlanRestore> plan =
         () ->
@@ -306,7 +313,8 @@ public final class RestoreCommand extends CommandGroup {
                 keys.prefix(),
                 run.priority.name,
                 keys.prefixes(),
-                keys.patterns()));
+                keys.patterns(),
+                online ? true : null));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
     if (keys.hasSeveral()) {
       shell.say(

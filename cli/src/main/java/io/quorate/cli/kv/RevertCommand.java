@@ -93,6 +93,12 @@ final class RevertCommand extends ResultCommand {
   boolean skipUndecided;
 
   @Option(
+      names = "--online",
+      description =
+          "Don't pause a tenant of etcd's API. Its clients then see the keys change one by one.")
+  boolean online;
+
+  @Option(
       names = "--fail-on-skip",
       description = "Exit with 6 if any key was skipped; the other keys are still reverted.")
   boolean failOnSkip;
@@ -225,7 +231,8 @@ final class RevertCommand extends ResultCommand {
                 onlyDeleted,
                 skipUndecided ? true : null,
                 allBytes(selected.prefixes()),
-                allBytes(selected.patterns())));
+                allBytes(selected.patterns()),
+                online ? true : null));
     GetRevert request = new GetRevert(begun.job().jobId());
     if (!waitOption.waits) {
       print(

@@ -431,7 +431,8 @@ public interface BackupRequests {
       description =
           "The current keys are backed up first, as the job's `saved_as`. Then keys that"
               + " differ are written and keys not in the backup are deleted, one by one while the"
-              + " tenant is served. Keys with a lease are not changed. Works only in the cluster"
+              + " tenant is served. A tenant of etcd's API is paused instead, and restored in one step."
+              + " Keys with a lease are not changed. Works only in the cluster"
               + " that created the backup.",
       status = 201)
   record RestoreInPlace(
@@ -444,7 +445,9 @@ public interface BackupRequests {
       @Schema("Replace only keys with this prefix") @Nullable String prefix,
       @JobPriority @Nullable String priority,
       @Schema(value = KeyMatch.PREFIXES, maxLength = 4_096) @Nullable List<String> prefixes,
-      @Schema(value = KeyMatch.PATTERNS, maxLength = 4_096) @Nullable List<String> patterns)
+      @Schema(value = KeyMatch.PATTERNS, maxLength = 4_096) @Nullable List<String> patterns,
+      @Schema("Don't pause a tenant of etcd's API. Its clients then see the keys change one by one")
+          @Nullable Boolean online)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with at most one prefix. */
@@ -455,6 +458,18 @@ public interface BackupRequests {
         @Nullable String prefix,
         @Nullable String priority) {
       this(backup, target, at, prefix, priority, null, null);
+    }
+
+    /** Creates a request that pauses a tenant of etcd's API. */
+    public RestoreInPlace(
+        String backup,
+        String target,
+        @Nullable String at,
+        @Nullable String prefix,
+        @Nullable String priority,
+        @Nullable List<String> prefixes,
+        @Nullable List<String> patterns) {
+      this(backup, target, at, prefix, priority, prefixes, patterns, null);
     }
 
     /** Creates a request with normal priority. */

@@ -78,7 +78,9 @@ public interface RevertRequests {
       @Schema("Skip the keys whose earlier state the kept versions don't show, instead of failing")
           @Nullable Boolean skipUndecided,
       @Schema(KeyMatch.PREFIXES) @Nullable List<byte[]> prefixes,
-      @Schema(KeyMatch.PATTERNS) @Nullable List<byte[]> patterns)
+      @Schema(KeyMatch.PATTERNS) @Nullable List<byte[]> patterns,
+      @Schema("Don't pause a tenant of etcd's API. Its clients then see the keys change one by one")
+          @Nullable Boolean online)
       implements AdminRequest<RevertInfo> {
     /** Creates a request for one prefix or key. */
     public StartRevert(
@@ -88,6 +90,18 @@ public interface RevertRequests {
         boolean onlyDeleted,
         @Nullable Boolean skipUndecided) {
       this(prefix, key, before, onlyDeleted, skipUndecided, null, null);
+    }
+
+    /** Creates a request that pauses a tenant of etcd's API. */
+    public StartRevert(
+        byte @Nullable [] prefix,
+        byte @Nullable [] key,
+        String before,
+        boolean onlyDeleted,
+        @Nullable Boolean skipUndecided,
+        @Nullable List<byte[]> prefixes,
+        @Nullable List<byte[]> patterns) {
+      this(prefix, key, before, onlyDeleted, skipUndecided, prefixes, patterns, null);
     }
 
     /** Creates a request that fails if a key is undecided. */

@@ -120,6 +120,24 @@ class AtomicRestoreIT {
     }
   }
 
+  @Test
+  void anOnlineRestoreOrRevertDeliversItsWritesToOpenWatches() throws Exception {
+    try (Tenant tenant = new Tenant("online", false)) {
+      etcd.owner(
+              "online",
+              "kv revert --prefix k/ --before g1:" + tenant.savedRevision + " --online --yes")
+          .orFail();
+      tenant.requireEvents(CURRENT_KEYS);
+      var unused = tenant.fill(SAVED_KEYS, "again");
+      tenant.requireEvents(SAVED_KEYS);
+
+      etcd.staff("restore in-place " + tenant.backup + " online --online --yes").orFail();
+
+      tenant.requireEvents(SAVED_KEYS);
+      assertThat(tenant.state()).isEqualTo(SAVED);
+    }
+  }
+
   private static JobInfo revert(QuorateClient owner, long revision) {
     return owner
         .admin()
@@ -163,6 +181,10 @@ class AtomicRestoreIT {
     private final ClientThreads readers = new ClientThreads("reader");
 
     Tenant(String name) throws Exception {
+      this(name, true);
+    }
+
+    Tenant(String name, boolean hasReaders) throws Exception {
       this.name = name;
       etcd.createTenant(name);
       client = etcd.client().signIn(name + "/ann", EtcdCluster.PASSWORD);
@@ -176,12 +198,12 @@ class AtomicRestoreIT {
       watch.send(watchFrom(0));
       assertThat(watch.next().getCreated()).isTrue();
       seen.add(state());
-      for (boolean isStale : List.of(false, true)) {
+      for (boolean isStale : hasReaders ? List.of(false, true) : List.<Boolean>of()) {
         readers.start(60_000, () -> isStale, this::read, ended -> {});
       }
     }
 
-    private long fill(int count, String value) {
+    long fill(int count, String value) {
       long revision = 0;
       for (int first = 0; first < count; first += KEYS_PER_TXN) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -231,6 +253,16 @@ class AtomicRestoreIT {
     private String state(RangeRequest.Builder request) {
       RangeResponse first = client.range(request.setLimit(1));
       return first.getCount() + " " + first.getKvs(0).getValue().toStringUtf8();
+    }
+
+    void requireEvents(int count) {
+      int events = 0;
+      while (events < count) {
+        WatchResponse next = watch.poll(Await.PATIENCE).orElseThrow();
+        assertThat(next.getCanceled()).isFalse();
+        events += next.getEventsCount();
+      }
+      assertThat(events).isEqualTo(count);
     }
 
     /** Requires that the watch ends without an event, and that a new list and watch work. */

@@ -129,6 +129,7 @@ public record RestoreActions(
     RestoreInPlace request = call.request();
     RestoreInPlaceRequest.Builder restore =
         RestoreInPlaceRequest.newBuilder()
+            .setOnline(Boolean.TRUE.equals(request.online()))
             .setPriority(BackupActions.priority(call, request.priority()))
             .setUntilMs(untilMs(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));

@@ -142,6 +142,7 @@ public record RevertRoutes(
         .map(
             resolved ->
                 resolved.toBuilder()
+                    .setOnline(Boolean.TRUE.equals(request.online()))
                     .setSkipUndecided(
                         (resolved.hasKept() || resolved.hasFallback())
                             && Boolean.TRUE.equals(request.skipUndecided()))
