@@ -61,6 +61,9 @@ export function backUpAction(owned, scopes) {
   };
 }
 
+/** @type {import('../components/change.js').Field} */
+const ONLINE = { label: 'Online: don’t pause etcd’s clients', member: 'online', kind: 'check' };
+
 const RETENTION = 'Scheduled backups that are no longer kept are deleted.';
 
 /**
@@ -277,21 +280,22 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
     body: { target: only },
     preview: {
       path: `${path}:plan-restore`,
-      body: ({ priority: _, target = only, ...members }) => (target ? { ...members, target } : null),
+      body: ({ priority: _, online: _online, target = only, ...members }) => (target ? { ...members, target } : null),
       show: restorePlan,
     },
-    effect: `The keys return to their state in ${backup}, while reads and writes continue. They are backed up first, so you can undo this.`,
+    effect: `The keys return to their state in ${backup}, while reads and writes continue.${saved.group ? '' : ' A tenant of etcd’s API is paused instead, and restored in one step.'} They are backed up first, so you can undo this.`,
     word: ({ target = only }) => target || 'the tenant',
     fields: [
       ...(only ? [] : [scopeField('Tenant', 'target', tenantsOf(saved))]),
       PREFIX,
       ...SELECTION_FIELDS,
       ...laterTime(isArchived),
+      ...(saved.group ? [] : [ONLINE]),
       priorityField(owned),
     ],
-    commands: ({ target = only, prefixes, patterns, ...members }) => ({
-      cli: `quorate restore in-place ${backup} ${target}${options(members)}${selectionOptions({ prefixes, patterns })}`,
-      curl: curl('POST', `${path}:restore-in-place`, { target, ...members, prefixes, patterns }),
+    commands: ({ target = only, prefixes, patterns, online, ...members }) => ({
+      cli: `quorate restore in-place ${backup} ${target}${options(members)}${selectionOptions({ prefixes, patterns })}${online ? ' --online' : ''}`,
+      curl: curl('POST', `${path}:restore-in-place`, { target, ...members, prefixes, patterns, online }),
     }),
   };
 }

@@ -291,7 +291,7 @@ export function cancelAction(job) {
     path: `/admin/v1/jobs/${job}:cancel`,
     body: {},
     effect:
-      'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, and so do shards that have moved.',
+      'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, unless it has paused their tenant. Shards that have moved stay too.',
     commands: { cli: `quorate job cancel ${job}`, curl: curl('POST', `/admin/v1/jobs/${job}:cancel`) },
   };
 }

@@ -34,7 +34,13 @@ const EFFECTS = [
 
 /** Emits `changed` when the job has ended, and `undone` if it is closed after a success. */
 class RevertDialog extends Dialog {
-  static properties = { ...Dialog.properties, plan: { state: true }, revert: { state: true }, skips: { state: true } };
+  static properties = {
+    ...Dialog.properties,
+    plan: { state: true },
+    revert: { state: true },
+    skips: { state: true },
+    online: { state: true },
+  };
 
   constructor() {
     super();
@@ -55,6 +61,8 @@ class RevertDialog extends Dialog {
     this.undoesRevert = '';
     /** Whether the user has agreed to skip the undecided keys of the preview. */
     this.skips = false;
+    /** Whether the user has ruled out the pause of a tenant of etcd's API. */
+    this.online = false;
     this.addEventListener('input', () => (this.plan = null));
     this.addEventListener(
       'closed',
@@ -148,7 +156,11 @@ class RevertDialog extends Dialog {
 
   render() {
     const { plan, revert, busy } = this;
-    const body = plan && { ...this.body(plan.position, plan.onlyDeleted), ...(this.skips && { skip_undecided: true }) };
+    const body = plan && {
+      ...this.body(plan.position, plan.onlyDeleted),
+      ...(this.skips && { skip_undecided: true }),
+      ...(this.online && { online: true }),
+    };
     const isUndecided = !!plan && (plan.effects.has('undecided') || !!plan.warning);
     const writes = [...(plan?.effects ?? [])].reduce(
       (sum, [effect, { keys }]) => sum + (effect === 'skip' || effect === 'undecided' ? 0 : keys),
@@ -183,11 +195,12 @@ class RevertDialog extends Dialog {
           ${revert ? outcome(revert, (position) => this.undo(position)) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}
         </div>
         ${isUndecided && !revert ? this.skipChoice() : nothing}
+        ${writes > 1 && !revert ? this.onlineChoice() : nothing}
         ${
           plan && body && !revert
             ? asCommands({
                 curl: curl('POST', PATH, body),
-                cli: `quorate kv revert${this.hasSelection() ? selectionOptions(this.selection) : ` ${prefixOption(this.folder)}`} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}`,
+                cli: `quorate kv revert${this.hasSelection() ? selectionOptions(this.selection) : ` ${prefixOption(this.folder)}`} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}${this.online ? ' --online' : ''}`,
               })
             : nothing
         }`,
@@ -211,6 +224,17 @@ class RevertDialog extends Dialog {
           }`,
       (form) => (chooses ? this.previewChoice(form) : this.previewUndo()),
     );
+  }
+
+  onlineChoice() {
+    const choose = (/** @type {Event} */ event) => {
+      // Any other input discards the preview.
+      event.stopPropagation();
+      this.online = !this.online;
+    };
+    return html`<label class="check"
+      ><input type="checkbox" .checked=${this.online} @input=${choose} /> Online: don’t pause etcd’s clients</label
+    >`;
   }
 
   skipChoice() {

@@ -166,6 +166,7 @@ final class BackupsUiIT {
     open("default").chooseInFirstRow("Restore in place…");
     screen.page.getByLabel("Several prefixes").fill("typo/");
     screen.page.getByLabel("Patterns").fill("picked/*/shop/");
+    screen.page.getByLabel("Online").check();
     screen.waitForText("picked/*/shop/: 2 keys, 2 to bring back");
     screen.waitForText("picked/b/shop/: 1 key, 1 to bring back");
     screen.waitForText("typo/: 0 keys");

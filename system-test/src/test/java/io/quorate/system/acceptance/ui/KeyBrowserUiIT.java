@@ -317,6 +317,7 @@ final class KeyBrowserUiIT {
     screen.page.getByLabel("Patterns").fill("picked/*/shop/\n");
     screen.button("Preview").click();
     screen.waitForText("picked/b/shop/: 1 key, 1 to change");
+    screen.page.getByLabel("Online").check();
     assertThat(screen.shoot("keys-revert-patterns").axe()).isEmpty();
     screen.button("Revert 2 keys").click();
     screen.waitForJob("2 restored, 0 deleted");
