@@ -51,7 +51,7 @@ public final class JsonBytes {
     int controls = 0;
     if (bytes.length > SHORT_BYTES) {
       for (byte b : bytes) {
-        controls += b >= 0 && b < 0x20 ? 1 : 0;
+        controls += (b >= 0 && b < 0x20) ? 1 : 0;
       }
     }
     if (controls > bytes.length / 10) {

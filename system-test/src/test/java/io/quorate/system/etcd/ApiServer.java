@@ -30,6 +30,12 @@ final class ApiServer implements AutoCloseable {
 
   /** Creates the tenant, and starts the server without waiting for it. */
   ApiServer(EtcdCluster etcd, String tenant, List<URI> endpoints) throws IOException {
+    this(etcd, tenant, endpoints, List.of());
+  }
+
+  /** The same with further flags. */
+  ApiServer(EtcdCluster etcd, String tenant, List<URI> endpoints, List<String> flags)
+      throws IOException {
     Path directory = etcd.cluster().data().resolve("kube-" + tenant);
     etcd.createTenant(tenant);
     etcd.staff("etcd client kube --tenant " + tenant + " --dir " + directory).orFail();
@@ -38,7 +44,7 @@ final class ApiServer implements AutoCloseable {
     // The gateway's certificate names the loopback address, so this server uses it too.
     Path certificate = ca.resolveSibling("gateway.pem");
     Path key = ca.resolveSibling("gateway.key");
-    this.process =
+    ProcessBuilder builder =
         new ProcessBuilder(
                 "kube-apiserver",
                 "--etcd-servers="
@@ -61,8 +67,9 @@ final class ApiServer implements AutoCloseable {
                 "--service-account-signing-key-file=" + key,
                 "--service-cluster-ip-range=192.0.2.0/24")
             .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("apiserver.txt").toFile())
-            .start();
+            .redirectOutput(directory.resolve("apiserver.txt").toFile());
+    builder.command().addAll(flags);
+    this.process = builder.start();
   }
 
   void awaitReady() throws InterruptedException {
@@ -124,6 +131,12 @@ final class ApiServer implements AutoCloseable {
         .lines()
         .filter(line -> line.startsWith("apiserver_watch_cache_initializations_total"))
         .toList();
+  }
+
+  /** Returns the body of any response. A PATCH is a merge patch. */
+  String send(String method, String path, String json) throws IOException, InterruptedException {
+    String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+    return curl(path, "-X", method, "-H", "Content-Type: " + type, "-d", json).out();
   }
 
   private Command.Ended curl(String path, String... options)

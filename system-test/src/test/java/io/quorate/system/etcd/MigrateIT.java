@@ -19,6 +19,7 @@ import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.RangeResponse;
 import io.quorate.proto.certs.CertificateKind;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.BackgroundCommand;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -147,7 +149,7 @@ final class MigrateIT {
 
   private void fill(int keys) {
     for (int i = 0; i < keys; i++) {
-      old.put("k/%03d".formatted(i), "v" + i);
+      old.put(String.format(Locale.ROOT, "k/%03d", i), "v" + i);
     }
   }
 
@@ -263,7 +265,7 @@ final class MigrateIT {
         List.of("copying", "copied 80", "compared", "are equal", "preparing the", "fenced etcd")) {
       assertThat(migrate(SWITCH).killAt(step).run().exitCode()).isEqualTo(MigrationRun.KILLED);
       if (!step.equals("fenced etcd")) {
-        ctl("del k/1%02d".formatted(round), "put k/000 " + round++);
+        ctl("del k/10" + round, "put k/000 " + round++);
       }
     }
     assertFails(etcd.ctl("put late x"), 1, "corrupt cluster");
@@ -276,6 +278,27 @@ final class MigrateIT {
 
     assertThat(repointed).exists();
     assertThat(content(moved)).isEqualTo(content(old)).hasSize(197);
+  }
+
+  @Test
+  void aSignalStopsAFollowerAndAnInterruptedSwitchLiftsItsFence() throws Exception {
+    fill(3);
+    List<String> command =
+        cluster.cluster().distribution().command("etcd", "migrate", "--endpoints=" + etcd.url());
+    try (BackgroundCommand follower = BackgroundCommand.start(directory, environment, command)) {
+      follower.awaitOutput("following etcd");
+      follower.process().destroy();
+      assertThat(follower.awaitExit()).isEqualTo(143);
+      assertThat(follower.output()).endsWith("run the command again to continue\n");
+    }
+    Files.move(directory.resolve("etcd-migration.json"), directory.resolve("state"));
+
+    Command.Ended ended =
+        migrate(SWITCH).at("fenced etcd", Thread.currentThread()::interrupt).run();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertFails(ended, ExitCode.INTERRUPTED, "etcd accepts writes");
+    old.put("after", "x");
   }
 
   @Test

@@ -31,8 +31,8 @@ record AlarmFence(long member) implements Fence {
         throw CliException.conflict(
             (alarm.getMemberID() >>> 32) == MARK
                 ? "another migration has fenced this etcd; give its file as --state, or lift the fence with: etcdctl alarm disarm"
-                : "etcd reports that its member %x is corrupt; repair that first"
-                    .formatted(alarm.getMemberID()));
+                : "etcd reports that its member %s is corrupt; repair that first"
+                    .formatted(Long.toHexString(alarm.getMemberID())));
       }
     }
   }

@@ -1,7 +1,7 @@
 package io.quorate.cli.etcd.migrate;
 
 import com.google.protobuf.ByteString;
-import io.quorate.cli.etcd.migrate.LeasedKeys.Leased;
+import io.quorate.cli.etcd.migrate.LeaseIndex.Leased;
 import io.quorate.cli.etcd.migrate.SourceLeases.Lease;
 import io.quorate.client.AsyncLeases;
 import io.quorate.client.LeaseInfo;
@@ -46,7 +46,7 @@ final class LeaseTransfer implements AutoCloseable {
   private final AsyncLeases leases;
   private final Target target;
   private final SourceLeases source;
-  private final LeasedKeys keys;
+  private final LeaseIndex keys;
   private final boolean hasFullTtls;
   private final Set<Long> renewed = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService renewer = Executors.newSingleThreadScheduledExecutor();
@@ -55,7 +55,7 @@ final class LeaseTransfer implements AutoCloseable {
       QuorateClient client,
       Target target,
       SourceLeases source,
-      LeasedKeys keys,
+      LeaseIndex keys,
       boolean hasFullTtls,
       Consumer<String> warnings) {
     this.client = client;
@@ -108,7 +108,7 @@ final class LeaseTransfer implements AutoCloseable {
       target.delete(ended.key());
     }
     rewrite(select(key -> outdated.contains(key.lease())), false);
-    forAll(outdated, id -> leases.revoke(LeasedKeys.idInTenant(id)));
+    forAll(outdated, id -> leases.revoke(LeaseIndex.idInTenant(id)));
     grant(current.values().stream().filter(any -> !keys.granted().containsKey(any.id())).toList());
     orderQueues();
   }
@@ -126,7 +126,7 @@ final class LeaseTransfer implements AutoCloseable {
         wanted,
         lease -> {
           Duration ttl = lease.ttl(hasFullTtls);
-          CompletableFuture<Long> granted = leases.grant(ttl, LeasedKeys.idInTenant(lease.id()));
+          CompletableFuture<Long> granted = leases.grant(ttl, LeaseIndex.idInTenant(lease.id()));
           return ttl.toSeconds() <= SourceLeases.GRACE_SECONDS
               ? granted.thenAccept(renewed::add)
               : granted;
@@ -202,7 +202,7 @@ final class LeaseTransfer implements AutoCloseable {
               .orElseThrow(() -> new Target.ForeignWrite(key.key().toByteArray()))
               .requireValue();
       boolean isGranted = keys.granted().containsKey(key.lease());
-      target.put(key.key(), Target.wrap(value), isGranted ? LeasedKeys.idInTenant(key.lease()) : 0);
+      target.put(key.key(), Target.wrap(value), isGranted ? LeaseIndex.idInTenant(key.lease()) : 0);
     }
     target.flush();
   }

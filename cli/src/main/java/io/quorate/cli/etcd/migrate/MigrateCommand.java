@@ -9,8 +9,8 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
-import io.quorate.cli.etcd.migrate.Checkpoint.Phase;
 import io.quorate.cli.etcd.migrate.Migration.Report;
+import io.quorate.cli.etcd.migrate.MigrationState.Phase;
 import io.quorate.cli.output.Units;
 import io.quorate.client.QuorateClient;
 import io.quorate.etcd.v3.RangeResponse;
@@ -106,10 +106,10 @@ public final class MigrateCommand extends ResultCommand {
     Thread onSignal = new Thread(() -> stop(worker, ended), "migrate-stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (Source source = sourceOptions.open(shell);
-        CheckpointFile file = new CheckpointFile(state)) {
-      Optional<Checkpoint> saved = file.load();
+        MigrationFile file = new MigrationFile(state)) {
+      Optional<MigrationState> saved = file.load();
       saved.ifPresent(
-          found -> Preconditions.requireSameSource(found.parties(), source, prefix, state));
+          found -> MigrationChecks.requireSameSource(found.parties(), source, prefix, state));
       if (unfences) {
         unfence(source, file, saved);
       } else {
@@ -135,14 +135,14 @@ public final class MigrateCommand extends ResultCommand {
     shell.say("interrupted; run the command again to continue");
   }
 
-  private Report migrate(Source source, CheckpointFile file, Optional<Checkpoint> saved) {
+  private Report migrate(Source source, MigrationFile file, Optional<MigrationState> saved) {
     if (saved.filter(found -> found.phase() == Phase.SWITCHING).isPresent()) {
       shell.say("a switch is unfinished; if this command fails, lift etcd's fence with --unfence");
     }
     QuorateClient client = client();
-    saved.ifPresent(found -> Preconditions.requireSameTenant(found.parties(), client, state));
-    boolean hasSwitched = saved.filter(Checkpoint::hasSwitched).isPresent();
-    if (saved.map(Checkpoint::fence).isEmpty()) {
+    saved.ifPresent(found -> MigrationChecks.requireSameTenant(found.parties(), client, state));
+    boolean hasSwitched = saved.filter(MigrationState::hasSwitched).isPresent();
+    if (saved.map(MigrationState::fence).isEmpty()) {
       check(source, client, saved.isEmpty());
     } else if (dryRun.isRequested()) {
       throw new DryRun.End("This would finish or undo the switch that " + state + " records.");
@@ -151,7 +151,7 @@ public final class MigrateCommand extends ResultCommand {
       confirmation.ask(
           shell, "etcd will reject writes, and its clients must then use the tenant.", "switch");
     }
-    Checkpoint start = saved.orElseGet(() -> Preconditions.begin(source, client, prefix));
+    MigrationState start = saved.orElseGet(() -> MigrationChecks.begin(source, client, prefix));
     file.saveDurably(start);
     Runnable repoint = onSwitch == null ? null : this::repoint;
     try (Migration migration =
@@ -169,10 +169,10 @@ public final class MigrateCommand extends ResultCommand {
 
   /** Finds what would stop the switch, before anything is changed. It ends a dry run. */
   private void check(Source source, QuorateClient client, boolean isNew) {
-    Preconditions.requireServed(client);
+    MigrationChecks.requireServed(client);
     AlarmFence.requireNone(source);
     if (isNew) {
-      Preconditions.requireEmpty(client);
+      MigrationChecks.requireEmpty(client);
     }
     Fence fence = plan(source, "plan");
     if (dryRun.isRequested()) {
@@ -232,9 +232,9 @@ public final class MigrateCommand extends ResultCommand {
             .formatted(failure));
   }
 
-  private void unfence(Source source, CheckpointFile file, Optional<Checkpoint> saved)
+  private void unfence(Source source, MigrationFile file, Optional<MigrationState> saved)
       throws IOException {
-    Checkpoint found =
+    MigrationState found =
         saved.orElseThrow(
             () -> CliException.notFound(state + " does not exist; name the file with --state"));
     Fence fence = found.fence();

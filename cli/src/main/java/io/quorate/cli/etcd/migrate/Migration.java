@@ -2,7 +2,7 @@ package io.quorate.cli.etcd.migrate;
 
 import com.google.protobuf.ByteString;
 import io.quorate.cli.CliException;
-import io.quorate.cli.etcd.migrate.Checkpoint.Phase;
+import io.quorate.cli.etcd.migrate.MigrationState.Phase;
 import io.quorate.cli.output.Units;
 import io.quorate.client.QuorateClient;
 import java.util.Base64;
@@ -29,13 +29,13 @@ final class Migration implements AutoCloseable {
 
   private final Source source;
   private final QuorateClient client;
-  private final CheckpointFile file;
+  private final MigrationFile file;
   private final MigrationProgress progress;
   private final Prefix prefix;
   private final Target target;
-  private Checkpoint state;
+  private MigrationState state;
   private long savedNanos = System.nanoTime();
-  private LeasedKeys leased = new LeasedKeys();
+  private LeaseIndex leased = new LeaseIndex();
   private int restarts;
   private long keys;
   private long bytes;
@@ -43,8 +43,8 @@ final class Migration implements AutoCloseable {
   Migration(
       Source source,
       QuorateClient client,
-      CheckpointFile file,
-      Checkpoint state,
+      MigrationFile file,
+      MigrationState state,
       MigrationProgress progress) {
     this.source = source;
     this.client = client;
@@ -57,16 +57,16 @@ final class Migration implements AutoCloseable {
 
   /** Takes the tenant over from an earlier command, and undoes that one's unfinished switch. */
   void resume(boolean repairs) {
-    Preconditions.requireNotRestored(state, source);
+    MigrationChecks.requireNotRestored(state, source);
     if (state.phase() == Phase.DIVERGED && !repairs) {
       throw diverged("a key");
     } else if (!target.isMarked()) {
       if (state.phase() != Phase.STARTING) {
         throw CliException.conflict(
             "someone has deleted or changed the tenant's key %s; %s"
-                .formatted(Target.MARKER.toStringUtf8(), Preconditions.START_AGAIN));
+                .formatted(Target.MARKER.toStringUtf8(), MigrationChecks.START_AGAIN));
       }
-      Preconditions.requireEmpty(client);
+      MigrationChecks.requireEmpty(client);
     }
     try {
       target.claim(repairs);
@@ -121,10 +121,11 @@ final class Migration implements AutoCloseable {
   /** Runs the last step once both sides are equal, and begins again if changes were compacted. */
   private Report run(Function<Mirror, Report> last) {
     while (true) {
-      leased = new LeasedKeys();
+      leased = new LeaseIndex();
       long position = state.revision() == 0 ? source.revision() : state.revision();
       SourceWatch watch =
-          new SourceWatch(source, position, () -> Preconditions.requireNotRestored(state, source));
+          new SourceWatch(
+              source, position, () -> MigrationChecks.requireNotRestored(state, source));
       try (Mirror mirror = new Mirror(source, target, prefix, watch, leased)) {
         if (state.phase() == Phase.COPYING) {
           copy(mirror);
@@ -197,7 +198,7 @@ final class Migration implements AutoCloseable {
     long begunNanos = System.nanoTime();
     long revision = source.revision();
     if (revision < mirror.position()) {
-      throw CliException.conflict("etcd's revision has gone back; " + Preconditions.START_AGAIN);
+      throw CliException.conflict("etcd's revision has gone back; " + MigrationChecks.START_AGAIN);
     }
     LongConsumer showLag =
         lag ->
@@ -228,7 +229,7 @@ final class Migration implements AutoCloseable {
     }
   }
 
-  private void save(Checkpoint next) {
+  private void save(MigrationState next) {
     file.saveDurably(next);
     state = next;
   }
@@ -238,7 +239,7 @@ final class Migration implements AutoCloseable {
     return run(
         mirror -> {
           Fence fence = plan.get();
-          Preconditions.requireBelowFloor(state.parties(), source.revision());
+          MigrationChecks.requireBelowFloor(state.parties(), source.revision());
           SourceLeases sourceLeases = new SourceLeases(source, prefix);
           try (LeaseTransfer leases =
               new LeaseTransfer(client, target, sourceLeases, leased, hasFullTtls, progress::say)) {
@@ -275,7 +276,7 @@ final class Migration implements AutoCloseable {
       if (mirror.puts() != puts) {
         throw CliException.error("the fence does not hold: a client with the role root writes");
       }
-      Preconditions.requireBelowFloor(state.parties(), mirror.position());
+      MigrationChecks.requireBelowFloor(state.parties(), mirror.position());
       target.requireNoForeignWrite();
       target.close();
       var unused = client.kv().compact(0);
@@ -325,7 +326,7 @@ final class Migration implements AutoCloseable {
 
   private void warnOfChangedIds() {
     long changed =
-        leased.granted().keySet().stream().filter(id -> LeasedKeys.idInTenant(id) != id).count();
+        leased.granted().keySet().stream().filter(id -> LeaseIndex.idInTenant(id) != id).count();
     if (changed > 0) {
       progress.say(
           "warning: the ids of %s are outside Quorate's range, and have changed; their clients must grant new leases"

@@ -39,10 +39,10 @@ final class Mirror implements AutoCloseable {
   private final Prefix prefix;
   private final SourceWatch watch;
   private final SourcePages pages;
-  private final LeasedKeys leased;
+  private final LeaseIndex leased;
   private long puts;
 
-  Mirror(Source source, Target target, Prefix prefix, SourceWatch watch, LeasedKeys leased) {
+  Mirror(Source source, Target target, Prefix prefix, SourceWatch watch, LeaseIndex leased) {
     this.source = source;
     this.target = target;
     this.prefix = prefix;

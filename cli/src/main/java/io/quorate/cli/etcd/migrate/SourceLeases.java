@@ -97,11 +97,11 @@ final class SourceLeases {
     }
     Map<Long, Long> owners = new HashMap<>();
     for (long id : ids) {
-      Long other = owners.put(LeasedKeys.idInTenant(id), id);
+      Long other = owners.put(LeaseIndex.idInTenant(id), id);
       if (other != null) {
         throw CliException.error(
-            "the leases %x and %x would have the same id in the tenant; revoke one of them"
-                .formatted(id, other));
+            "the leases %s and %s would have the same id in the tenant; revoke one of them"
+                .formatted(Long.toHexString(id), Long.toHexString(other)));
       }
     }
   }

@@ -15,11 +15,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** The state file of a migration. One command at a time has it open. */
-final class CheckpointFile implements AutoCloseable {
+final class MigrationFile implements AutoCloseable {
   private final Path path;
   private final FileChannel lock;
 
-  CheckpointFile(Path path) throws IOException {
+  MigrationFile(Path path) throws IOException {
     this.path = path;
     // The state file itself is replaced by each save, so it can't carry the lock.
     lock =
@@ -35,13 +35,13 @@ final class CheckpointFile implements AutoCloseable {
     return path;
   }
 
-  Optional<Checkpoint> load() throws IOException {
+  Optional<MigrationState> load() throws IOException {
     if (!Files.exists(path)) {
       return Optional.empty();
     }
     try {
       return Optional.of(
-          Optional.ofNullable(ApiJson.MAPPER.readValue(path.toFile(), Checkpoint.class))
+          Optional.ofNullable(ApiJson.MAPPER.readValue(path.toFile(), MigrationState.class))
               .orElseThrow(this::invalid));
     } catch (JsonProcessingException | CharConversionException e) {
       throw invalid();
@@ -53,7 +53,7 @@ final class CheckpointFile implements AutoCloseable {
         path + " is not a state file of this command; name another file with --state");
   }
 
-  void save(Checkpoint checkpoint) {
+  void save(MigrationState checkpoint) {
     try {
       PrivateFiles.write(path, ApiJson.MAPPER.writeValueAsString(checkpoint) + "\n");
     } catch (IOException e) {
@@ -62,7 +62,7 @@ final class CheckpointFile implements AutoCloseable {
   }
 
   /** Also syncs the directory, so that the step is still known after a power failure. */
-  void saveDurably(Checkpoint checkpoint) {
+  void saveDurably(MigrationState checkpoint) {
     save(checkpoint);
     try (FileChannel directory = FileChannel.open(path.toAbsolutePath().getParent())) {
       directory.force(true);

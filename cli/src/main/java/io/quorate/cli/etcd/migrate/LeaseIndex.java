@@ -12,7 +12,7 @@ import java.util.Map;
  * The source's keys that have a lease, without their values, and the leases that the tenant has so
  * far. Not thread-safe.
  */
-final class LeasedKeys {
+final class LeaseIndex {
   /** What a key takes besides its own bytes, together with the lists of the switch. */
   private static final int ENTRY_BYTES = 200;
 

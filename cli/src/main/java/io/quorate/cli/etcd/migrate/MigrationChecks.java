@@ -1,7 +1,7 @@
 package io.quorate.cli.etcd.migrate;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.etcd.migrate.Checkpoint.Parties;
+import io.quorate.cli.etcd.migrate.MigrationState.Parties;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;
@@ -11,13 +11,13 @@ import java.util.Collections;
 import java.util.UUID;
 
 /** The checks of both sides before a migration begins or continues. */
-final class Preconditions {
+final class MigrationChecks {
   static final String START_AGAIN = "start again with a new tenant and a new --state file";
 
   /** How many revisions the source may still add before it would reach the tenant's. */
   private static final long HEADROOM = 1_000_000_000;
 
-  private Preconditions() {}
+  private MigrationChecks() {}
 
   /** Checks that clients of etcd's API will be able to use the tenant. */
   static void requireServed(QuorateClient client) {
@@ -44,7 +44,7 @@ final class Preconditions {
    * Begins a migration. It raises the tenant's revision before any key is written, so that no
    * revision that a client has cached can pass a comparison there.
    */
-  static Checkpoint begin(Source source, QuorateClient client, String prefix) {
+  static MigrationState begin(Source source, QuorateClient client, String prefix) {
     requireEmpty(client);
     long floor = Collections.min(client.kv().raiseRevision().values());
     long revision = source.revision();
@@ -61,8 +61,14 @@ final class Preconditions {
             client.auth().whoami().tenant(),
             dataId(client),
             floor);
-    return new Checkpoint(
-        Checkpoint.FORMAT, parties, Checkpoint.Phase.STARTING, 0, source.raftIndex(), "", null);
+    return new MigrationState(
+        MigrationState.FORMAT,
+        parties,
+        MigrationState.Phase.STARTING,
+        0,
+        source.raftIndex(),
+        "",
+        null);
   }
 
   private static String clusterId(Source source) {
@@ -90,7 +96,7 @@ final class Preconditions {
   }
 
   /** A restored etcd can have the same cluster id. If it has passed both counters, keys differ. */
-  static void requireNotRestored(Checkpoint saved, Source source) {
+  static void requireNotRestored(MigrationState saved, Source source) {
     if (source.revision() < saved.revision() || source.raftIndex() < saved.raftIndex()) {
       throw CliException.conflict("etcd was restored during the migration; " + START_AGAIN);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param cursor while copying, the first key that is not copied yet, in base64
  * @param fence the fence that may be raised; null before the switch
  */
-record Checkpoint(
+record MigrationState(
     int format,
     Parties parties,
     Phase phase,
@@ -53,7 +53,7 @@ record Checkpoint(
     }
   }
 
-  Checkpoint {
+  MigrationState {
     Objects.requireNonNull(parties);
     Objects.requireNonNull(phase);
     if (format != FORMAT
@@ -68,11 +68,12 @@ record Checkpoint(
     return phase == Phase.READY || phase == Phase.SWITCHED;
   }
 
-  Checkpoint in(Phase next, @Nullable Fence nextFence) {
-    return new Checkpoint(format, parties, next, revision, raftIndex, cursor, nextFence);
+  MigrationState in(Phase next, @Nullable Fence nextFence) {
+    return new MigrationState(format, parties, next, revision, raftIndex, cursor, nextFence);
   }
 
-  Checkpoint at(long nextRevision, long nextRaftIndex, String nextCursor) {
-    return new Checkpoint(format, parties, phase, nextRevision, nextRaftIndex, nextCursor, fence);
+  MigrationState at(long nextRevision, long nextRaftIndex, String nextCursor) {
+    return new MigrationState(
+        format, parties, phase, nextRevision, nextRaftIndex, nextCursor, fence);
   }
 }
