@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * then. A revision is raised in two cases:
  *
  * <ul>
- *   <li>The catalog gives the group a floor, which any leader applies.
+ *   <li>The catalog gives the group a floor, which any leader applies once no tenant is paused.
  *   <li>This node is the survivor of a lost quorum. It writes a {@link RecoveryMarker} before it
  *       makes itself the leader, so that the requests are still held back after a crash.
  * </ul>
@@ -137,7 +137,9 @@ public final class RevisionFloors {
   }
 
   private void raiseTo(long floor, Group group) {
-    if (group.machine().position().revision() < floor && step(group).isDone()) {
+    if (group.machine().position().revision() < floor
+        && !group.machine().ownership().hasActivePause()
+        && step(group).isDone()) {
       step(group).begin(group.raiseRevision(new RaiseRevision(floor)), describe(group, floor));
     }
   }

@@ -609,7 +609,8 @@ final class Applier {
   }
 
   private CommandResult raise(Command.RaiseRevision raise) {
-    if (raise.floor() > revision) {
+    // A pause can begin while a raise is in the log. The leader repeats the raise after its end.
+    if (raise.floor() > revision && (raise.isOfRecovery() || !ownership.hasActivePause())) {
       boolean hasLeases = leases.count() > 0;
       boolean isDoubtful = raise.certainUpTo() < revision;
       revision =

@@ -412,6 +412,11 @@ public sealed interface Command {
       this(floor, floor);
     }
 
+    /** Any other raise changes nothing while a tenant is paused, whose rollback needs history. */
+    public boolean isOfRecovery() {
+      return certainUpTo < floor;
+    }
+
     @Override
     public Kind kind() {
       return Kind.RAISE_REVISION;

@@ -15,7 +15,10 @@ public final class RevisionHold {
     this.machine = machine;
   }
 
-  /** Holds requests back while the revision is below a floor. */
+  /**
+   * Holds requests back while the revision is below a floor, except while a tenant is paused: the
+   * raise waits for the end of the pause, which takes writes.
+   */
   public void below(long revision) {
     floor = revision;
   }
@@ -30,6 +33,7 @@ public final class RevisionHold {
   }
 
   public boolean isActive() {
-    return recovering || machine.position().revision() < floor;
+    return recovering
+        || (machine.position().revision() < floor && !machine.ownership().hasActivePause());
   }
 }

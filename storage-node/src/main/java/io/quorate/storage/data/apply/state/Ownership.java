@@ -249,6 +249,10 @@ public final class Ownership {
     return pauses.values().stream();
   }
 
+  public boolean hasActivePause() {
+    return pauses().anyMatch(TenantPause::isActive);
+  }
+
   /** Whether the assignment has a newer epoch than the shard, and the tenant is not removed. */
   public boolean isChangedBy(AssignShards assign, int shard) {
     return removal(assign.tenantId()) == Removal.NONE

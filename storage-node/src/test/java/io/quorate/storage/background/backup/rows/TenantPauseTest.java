@@ -278,11 +278,46 @@ class TenantPauseTest {
   void aRecoveryRulesTheCommitOutAndThePauseEnds() {
     writeAsJob(job.begin(1), put(TENANT, "a", "new"));
 
-    apply(new Command.RaiseRevision(1_000));
+    apply(new Command.RaiseRevision(1_000, revision()));
 
     assertThatThrownBy(() -> job.commit(Step.COMMIT)).hasMessageContaining("recovered");
     rollBack();
     assertThat(job.isActive()).isFalse();
+  }
+
+  @Test
+  void anyOtherRaiseWaitsForTheEndOfThePause() {
+    writeAsJob(job.begin(1), put(TENANT, "a", "new"));
+
+    apply(new Command.RaiseRevision(1_000));
+    rollBack();
+
+    assertThat(get("a", 0)).isEqualTo("old");
+    apply(new Command.RaiseRevision(1_000));
+    assertThat(revision()).isEqualTo(1_000);
+  }
+
+  @Test
+  void aFloorHoldsTheGroupOnlyAfterThePause() {
+    long token = job.begin(1);
+
+    group.hold().below(1_000);
+
+    assertThat(group.hold().isActive()).isFalse();
+    writeAsJob(token, put(TENANT, "a", "new"));
+    job.commit(Step.COMMIT);
+    assertThat(group.hold().isActive()).isTrue();
+  }
+
+  @Test
+  void theImportOfAnotherTenantLeavesTheHistoryOfARollback() {
+    writeAsJob(job.begin(1), put(TENANT, "a", "new"));
+    write(new Operation.Revise(OTHER, 0, 1, Operation.Revise.Action.RAISE, 1_000_000_000_000L));
+    write(new Operation.Revise(OTHER, 0, 1, Operation.Revise.Action.COMPACT, 0));
+
+    rollBack();
+
+    assertThat(get("a", 0)).isEqualTo("old");
   }
 
   @Test
