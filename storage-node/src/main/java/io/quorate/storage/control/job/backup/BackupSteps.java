@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Runs the steps of backups and restores, one at a time. */
+/** Runs the steps of backups and restores, one at a time, except those of paused tenants. */
 public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> {
   /** Transient failures are retried until there has been no progress for this long. */
   private static final long MAX_STALL_NANOS = TimeUnit.MINUTES.toNanos(15);

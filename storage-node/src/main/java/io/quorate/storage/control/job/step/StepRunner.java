@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
+  private static final int PAUSE_THREADS = 4;
 
   protected final LongSupplier nanoTime;
   protected final HistoryNeeds needs;
@@ -48,6 +50,10 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   private final Map<Integer, CompletableFuture<?>> lastAttempts = new HashMap<>();
   // Each step has at most one attempt in the queue.
   private final ExecutorService threads;
+
+  /** For the steps whose jobs have paused a tenant, which must not wait for others' copies. */
+  private final ExecutorService pauseThreads;
+
   private volatile Runnable reportNow = () -> {};
 
   private record Key(long jobId, String groupId, String phase) {}
@@ -73,6 +79,9 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
     volatile boolean cancelled;
     volatile @Nullable R result;
 
+    /** Whether an attempt waits for a thread. Whoever resets this runs the attempt. */
+    final AtomicBoolean isWaiting = new AtomicBoolean();
+
     /**
      * The most checks for cancellation in one attempt. Every loop makes one for each block of its
      * work, and an attempt that fails at the same point again does not raise the number.
@@ -88,7 +97,10 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
       this.dueNanos = OptionalLong.of(nowNanos);
     }
 
-    /** Steps with the same queue run one after the other. Empty while the step can't begin. */
+    /**
+     * Steps with the same queue run one after the other, unless their jobs have paused a tenant.
+     * Empty while the step can't begin.
+     */
     protected abstract OptionalInt queue();
 
     /** Does the work. It returns nothing if it has set a time for another attempt. */
@@ -132,6 +144,9 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
       BooleanSupplier stopping,
       LongSupplier nanoTime) {
     this.threads = Executors.newFixedThreadPool(threadCount, new DefaultThreadFactory(name, true));
+    this.pauseThreads =
+        Executors.newFixedThreadPool(
+            PAUSE_THREADS, new DefaultThreadFactory(name + "-paused", true));
     this.needs = needs;
     this.stopping = stopping;
     this.nanoTime = nanoTime;
@@ -187,17 +202,36 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
       holds.renew(holder);
     }
     step.seenWork = allWork;
-    if (step.dueNanos.stream().anyMatch(due -> nanoTime.getAsLong() - due >= 0)) {
-      step.queue().ifPresent(queue -> submit(queue, key, step));
+    boolean isPausing =
+        step.group
+            .machine()
+            .ownership()
+            .pauses()
+            .anyMatch(pause -> pause.isActive() && pause.jobId() == key.jobId());
+    boolean isDue = step.dueNanos.stream().anyMatch(due -> nanoTime.getAsLong() - due >= 0);
+    OptionalInt queue = isDue ? step.queue() : OptionalInt.empty();
+    if (queue.isPresent()) {
+      step.dueNanos = OptionalLong.empty();
+      step.isWaiting.set(true);
+      if (!isPausing) {
+        submit(queue.getAsInt(), key, step);
+      }
+    }
+    // A new leader may have queued the step before it has applied the start of the pause.
+    if (isPausing && !pauseThreads.isShutdown() && step.isWaiting.getAndSet(false)) {
+      pauseThreads.execute(() -> attempt(key, step));
     }
   }
 
   private void submit(int queue, Key key, S step) {
-    step.dueNanos = OptionalLong.empty();
     lastAttempts.values().removeIf(CompletableFuture::isDone);
     CompletableFuture<?> last =
         lastAttempts.getOrDefault(queue, CompletableFuture.completedFuture(true));
-    lastAttempts.put(queue, last.whenCompleteAsync((result, error) -> attempt(key, step), threads));
+    lastAttempts.put(queue, last.whenCompleteAsync((result, error) -> {
+      if (step.isWaiting.getAndSet(false)) {
+        attempt(key, step);
+      }
+    }, threads));
   }
 
   private void attempt(Key key, S step) {
@@ -268,5 +302,6 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   /** Accepts no more steps; running ones cancel themselves when the node stops. */
   public final void stop() {
     threads.shutdown();
+    pauseThreads.shutdown();
   }
 }

@@ -306,4 +306,31 @@ class BackupStepsTest {
           return ended();
         });
   }
+
+  @Test
+  void theStepOfAPausedTenantWaitsForNoOtherCopy() throws InterruptedException {
+    tickUntilItHangs();
+    CountDownLatch reported = new CountDownLatch(1);
+    steps.onProgress(reported::countDown);
+    catalog
+        .addJobsBuilder()
+        .setJobId(2)
+        .getOverwriteBuilder()
+        .setPauses(true)
+        .setCommitting(true)
+        .setRestore(true)
+        .addGroups("g1")
+        .getTenantBuilder()
+        .setTenantId(GroupHarness.TENANT);
+    // A new leader may queue the step before it has applied the start of the pause.
+    tick();
+    Command pause = new Command.Pause(Command.Pause.Step.BEGIN, GroupHarness.TENANT, 2, 1);
+    var unused = group.propose(pause).toCompletableFuture().join();
+
+    tick();
+
+    reported.await();
+    assertThat(ended().getJobId()).isEqualTo(2);
+    assertThat(ended().getError()).isEmpty();
+  }
 }
