@@ -390,10 +390,13 @@ final class Applier {
     if (previous == null) {
       return new Outcome.Deleted(revision, 0, false);
     }
-    if (!hasSpaceToDelete(storeKey, previous, isByHolder(delete))) {
+    if (ownership.pause(delete.tenantId()).isUndoneBy(delete)) {
+      deletedValues.useReserve(() -> writer.delete(storeKey, previous, ++revision));
+    } else if (hasSpaceToDelete(storeKey, previous, isByHolder(delete))) {
+      writer.delete(storeKey, previous, ++revision);
+    } else {
       return deletedValues.refusal();
     }
-    writer.delete(storeKey, previous, ++revision);
     return new Outcome.Deleted(revision, 1, false);
   }
 

@@ -139,7 +139,9 @@ record WriteService(
   /** Why an operation is rejected unless it is a retry; null if it is admitted. */
   private Outcome.@Nullable Refused refusalOfNew(
       Operation operation, Admission rules, boolean isDiskFull) {
-    if (isDiskFull && operation.adds()) {
+    if (isDiskFull
+        && operation.adds()
+        && !machine.ownership().pause(operation.tenantId()).isUndoneBy(operation)) {
       return new Outcome.Refused(ErrorCode.OVERLOADED, DISK_FULL);
     }
     return grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false)

@@ -110,8 +110,13 @@ final class InFlightBatches {
     }
   }
 
+  /** Whether all writes were rejected for overload, before the log or when they were applied. */
   private static boolean isOverloaded(Reply<Outcome> reply) {
-    return reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.OVERLOADED;
+    if (reply instanceof Reply.Failed<Outcome> failed) {
+      return failed.code() == ErrorCode.OVERLOADED;
+    }
+    return ((Reply.Results<Outcome>) reply).results().stream()
+        .allMatch(outcome -> outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.OVERLOADED);
   }
 
   private List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {

@@ -42,6 +42,7 @@ public final class DeletedValues {
   private long leftBytes = Long.MAX_VALUE;
 
   private long entryBytes;
+  private boolean usesReserve;
   private LimitDeletions limit = LimitDeletions.NONE;
 
   private volatile Totals totals = new Totals(0, 0);
@@ -100,9 +101,19 @@ public final class DeletedValues {
     return (long) RECORD_BYTES + storeKey.length + version.value().length;
   }
 
+  /** Runs a deletion that can neither wait nor discard the history, so no limit counts it. */
+  public void useReserve(Runnable deletion) {
+    usesReserve = true;
+    try {
+      deletion.run();
+    } finally {
+      usesReserve = false;
+    }
+  }
+
   /** Counts a deletion, and returns the version that the history gets. */
   public Version archive(byte[] storeKey, Version deleted, long revision) {
-    if (StoreKeys.isOwn(storeKey)) {
+    if (usesReserve || StoreKeys.isOwn(storeKey)) {
       return deleted;
     }
     long bytes = bytesOf(storeKey, deleted);

@@ -82,6 +82,11 @@ public record TenantPause(
     return FIRST_TOKEN + revision;
   }
 
+  /** Whether a write belongs to this pause's rollback, which may use the disk's reserve. */
+  public boolean isUndoneBy(Operation write) {
+    return phase == Phase.ROLLING_BACK && write.epoch() == token();
+  }
+
   /** Why a write of the tenant is rejected; null if it is not. Leases can still be renewed. */
   public @Nullable ErrorCode refusal(Operation write, WriteContext context) {
     if (jobId == 0) {

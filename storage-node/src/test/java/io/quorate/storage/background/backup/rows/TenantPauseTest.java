@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
@@ -28,12 +31,15 @@ import io.quorate.storage.data.apply.state.TenantPause.Phase;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.Command.Pause.Step;
 import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.group.DeletionSpace;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,10 +59,11 @@ class TenantPauseTest {
   private Group group;
   private JobPause job;
   private long before;
+  private volatile boolean isDiskFull;
 
   @BeforeEach
   void open() {
-    group = GroupHarness.emptyGroup("g1", directory);
+    group = GroupHarness.group(directory, () -> isDiskFull);
     job = new JobPause(group, TENANT, JOB);
     apply(new Command.AssignShards(TENANT, 0, 0, 1, true));
     apply(new Command.AssignShards(OTHER, 0, 0, 1, true));
@@ -318,6 +325,46 @@ class TenantPauseTest {
     rollBack();
 
     assertThat(get("a", 0)).isEqualTo("old");
+  }
+
+  @Test
+  void aRollbackEndsOnAFullDiskAndDiscardsNoHistory() {
+    long token = job.begin(1);
+    writeAsJob(token, put(TENANT, "a", "new"));
+    List<String> created = List.of("c", "d", "e", "f", "g", "h");
+    created.forEach(key -> writeAsJob(token, put(TENANT, key, "x".repeat(500_000))));
+    isDiskFull = true;
+    group.limitDeletionsTo(() -> new DeletionSpace(0, 0, true));
+    AtomicInteger checks = new AtomicInteger();
+
+    new PauseRollback(job, BackgroundThrottle.unlimited(), () -> checks.incrementAndGet() > 30)
+        .run();
+
+    assertThat(get("a", 0)).isEqualTo("old");
+    assertThat(created).map(key -> get(key, 0)).containsOnly("absent");
+    assertThat(group.machine().position().compactRevision()).isZero();
+  }
+
+  @Test
+  void aJobWhoseDeletionsFindNoSpaceFails() {
+    group.limitDeletionsTo(() -> new DeletionSpace(0, 0, true));
+    AtomicInteger minutes = new AtomicInteger();
+    WriteBatch batch =
+        new WriteBatch(
+            group,
+            BackgroundThrottle.unlimited(),
+            () -> minutes.get() > 30,
+            () -> TimeUnit.MINUTES.toNanos(minutes.incrementAndGet()));
+    batch.recordAs(
+        JobRecord.newBuilder()
+            .setJobId(JOB)
+            .setActor(Actor.newBuilder().setTenant("system").setSubject("ann"))
+            .build(),
+        CatalogView.getDefaultInstance());
+    batch.writeWithin(job, CatalogView.getDefaultInstance());
+    batch.delete(new WriteBatch.Destination(TENANT, 0, 1), "a".getBytes(UTF_8), Condition.ALWAYS);
+
+    assertThatThrownBy(batch::flush).hasMessageContaining("disk may be full");
   }
 
   @Test
