@@ -12,6 +12,7 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.data.group.TaskTimer;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ public final class CutCoordinator implements Cuts {
     private int holdMs;
     private boolean pausesCommits;
 
-    /** Whether the cut needs a stuck commit to end. Holding writes meanwhile would not help. */
+    /** Whether the cut needs a stuck commit or a tenant's pause to end. Holds would not help. */
     private boolean awaitsCommit;
 
     Attempts(Collection<String> groupIds, int tenantId) {
@@ -152,11 +153,17 @@ public final class CutCoordinator implements Cuts {
       }
       if (awaitsCommit) {
         int stuck = Collections.min(result.getStuckTenantsMap().keySet());
+        Optional<TenantRecord> tenant = feed.tenants().find(stuck);
+        // Only tenants with one shard are paused, and those have no commits over several groups.
+        String name = tenant.map(TenantRecord::getName).orElse("#" + stuck);
+        String reason =
+            tenant.filter(known -> known.getShards() == 1).isPresent()
+                ? "tenant " + name + " is paused for a restore or a revert"
+                : "a committed transaction of tenant " + name + " has not reached all its groups";
         // A gateway takes UNAVAILABLE for a failure of this node, and would drop the message.
         return ErrorCode.OVERLOADED.error(
-            "can't take a consistent cut: a committed transaction of tenant %s has not reached all its groups; see quorate cluster health, and retry later"
-                .formatted(
-                    feed.tenants().find(stuck).map(TenantRecord::getName).orElse("#" + stuck)));
+            "can't take a consistent cut: %s; see quorate cluster health, and retry later"
+                .formatted(reason));
       }
       return ErrorCode.OVERLOADED.error(
           "can't take a consistent cut: keys of group %s changed in every attempt%s; retry later"

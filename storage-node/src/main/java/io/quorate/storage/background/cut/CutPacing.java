@@ -71,7 +71,11 @@ final class CutPacing {
     if (!hasMissed && !needsHold && !needsPause) {
       return;
     }
-    Set<Integer> writing = new HashSet<>(result.getBusyTenantsList());
+    // The groups' activity has all busy tenants but the paused ones, for which holds gain nothing.
+    boolean hasAllActivity =
+        result.getActivityCount() > 0
+            && result.getActivityMap().keySet().containsAll(result.getPointsMap().keySet());
+    Set<Integer> writing = new HashSet<>(hasAllActivity ? Set.of() : result.getBusyTenantsList());
     Set<Integer> committing = new HashSet<>();
     for (GroupActivity activity : result.getActivityMap().values()) {
       writing.addAll(activity.getChangedTenantsList());

@@ -49,30 +49,32 @@ record GroupCheck(
     Set<Integer> committing = new TreeSet<>(open.keySet());
     committing.removeAll(request.getMayExclude() ? stuckMs.keySet() : Set.of());
     committing.addAll(committed);
-    committing.addAll(pausedSince(machine, revision, tenantId));
+    Set<Integer> paused = pausedSince(machine, revision, tenantId);
     RoundReply.Builder verdict = RoundReply.newBuilder().putAllStuckTenants(stuckMs);
     if (isKnown && request.getMayExcludeBusy()) {
-      verdict.addAllBusyTenants(written).addAllBusyTenants(committing);
-      verdict.addAllBusyGroups(written.isEmpty() ? Set.of() : Set.of(groupId));
+      verdict.addAllBusyTenants(written).addAllBusyTenants(committing).addAllBusyTenants(paused);
+      verdict.addAllBusyGroups(written.isEmpty() && paused.isEmpty() ? Set.of() : Set.of(groupId));
     } else if (!committing.isEmpty()) {
       verdict.addChanged(groupId).setHasTransactions(true);
-    } else if (!isKnown || (tenantId == 0 ? current != revision : !written.isEmpty())) {
+    } else if (!isKnown || !paused.isEmpty() || (tenantId == 0 ? current != revision : !written.isEmpty())) {
       verdict.addChanged(groupId);
     }
+    if (!request.getMayExclude() && !request.getMayExcludeBusy()) {
+      // No hold ends a pause, so the cut waits for it as for a commit that has just got stuck.
+      paused.stream()
+          .filter(id -> machine.ownership().pause(id).isActive())
+          .forEach(id -> verdict.putStuckTenants(id, 0));
+    }
+    Set<Integer> busyPaused = isKnown && request.getMayExcludeBusy() ? paused : Set.of();
     Optional<GroupActivity> activity =
         Optional.ofNullable(request.getPreviousRevisionsMap().get(groupId))
             .filter(previous -> previous <= revision)
-            .flatMap(
-                previous -> {
-                  Set<Integer> unfinished = pausedSince(machine, previous, 0);
-                  unfinished.addAll(open.keySet());
-                  return activity(changes, previous, unfinished);
-                });
+            .flatMap(previous -> activity(changes, previous, open.keySet(), busyPaused));
     return new GroupCheck(groupId, revision, verdict.build(), activity);
   }
 
   /**
-   * A job's pause counts as a transaction that is applied in part.
+   * The tenants whose keys may have had only a part of a job's writes.
    *
    * @param tenantId 0 for all tenants
    */
@@ -86,12 +88,15 @@ record GroupCheck(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** It omits paused tenants, for which holds gain nothing. The cut records them as changed. */
   private static Optional<GroupActivity> activity(
-      TenantChanges changes, long previous, Set<Integer> withOpenCommits) {
+      TenantChanges changes, long previous, Set<Integer> withOpenCommits, Set<Integer> paused) {
+    Set<Integer> changed = new TreeSet<>(changes.withDataAfter(previous, 0));
+    changed.removeAll(paused);
     GroupActivity.Builder activity =
         GroupActivity.newBuilder()
             .setSince(HistoryPoint.newBuilder().setRevision(previous))
-            .addAllChangedTenants(changes.withDataAfter(previous, 0))
+            .addAllChangedTenants(changed)
             .addAllCommittingTenants(changes.withCommitsAfter(previous, 0))
             .addAllCommittingTenants(withOpenCommits);
     return changes.reachesBackTo(previous) ? Optional.of(activity.build()) : Optional.empty();

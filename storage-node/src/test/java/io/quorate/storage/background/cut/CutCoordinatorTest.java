@@ -11,8 +11,10 @@ import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.Await;
+import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -198,5 +200,38 @@ class CutCoordinatorTest {
         .hasCauseInstanceOf(QuorateException.class)
         .hasMessageContaining("finish the upgrade");
     assertThat(fixture.calls).isEmpty();
+  }
+
+  private void pauseFirstTenant() {
+    CatalogView.Builder view = fixture.feed.require().toBuilder();
+    view.setRevision(view.getRevision() + 1);
+    view.addTenantsBuilder().setTenantId(1).setName("acme").setShards(1);
+    fixture.feed.publish(view.build());
+    await(fixture.group("g2").propose(new Command.Pause(Command.Pause.Step.BEGIN, 1, 7, 1)));
+  }
+
+  @Test
+  void aPausedTenantFailsACutWithoutHolds() {
+    pauseFirstTenant();
+
+    assertThatThrownBy(() -> await(fixture.cuts.take(GROUPS, 0)))
+        .hasMessageContaining("tenant acme is paused");
+    assertThat(fixture.holdsMs).isEmpty();
+  }
+
+  @Test
+  void periodicCutsExcludeAPausedTenantAndItsGroupWithoutHolds() {
+    pauseFirstTenant();
+    PeriodicCuts periodic = fixture.cuts.periodic(() -> {});
+    PeriodicCut first = await(periodic.next(Set.copyOf(GROUPS)).orElseThrow());
+
+    for (int i = 0; i < 5; i++) {
+      PeriodicCut cut = await(periodic.next(Set.copyOf(GROUPS)).orElseThrow());
+      assertThat(cut.isVoid() || cut.result().getBusyTenantsList().contains(1)).isTrue();
+    }
+
+    assertThat(first.record(null).getBusyGroupsList()).containsExactly("g2");
+    // The first cut has no previous one, so it can't tell why the tenant is busy.
+    assertThat(fixture.holdsMs).hasSizeLessThanOrEqualTo(2);
   }
 }
