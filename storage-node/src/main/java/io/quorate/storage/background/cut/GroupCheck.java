@@ -56,7 +56,9 @@ record GroupCheck(
       verdict.addAllBusyGroups(written.isEmpty() && paused.isEmpty() ? Set.of() : Set.of(groupId));
     } else if (!committing.isEmpty()) {
       verdict.addChanged(groupId).setHasTransactions(true);
-    } else if (!isKnown || !paused.isEmpty() || (tenantId == 0 ? current != revision : !written.isEmpty())) {
+    } else if (!isKnown
+        || !paused.isEmpty()
+        || (tenantId == 0 ? current != revision : !written.isEmpty())) {
       verdict.addChanged(groupId);
     }
     if (!request.getMayExclude() && !request.getMayExcludeBusy()) {

@@ -115,8 +115,12 @@ final class InFlightBatches {
     if (reply instanceof Reply.Failed<Outcome> failed) {
       return failed.code() == ErrorCode.OVERLOADED;
     }
-    return ((Reply.Results<Outcome>) reply).results().stream()
-        .allMatch(outcome -> outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.OVERLOADED);
+    return ((Reply.Results<Outcome>) reply)
+        .results().stream()
+            .allMatch(
+                outcome ->
+                    outcome instanceof Outcome.Refused refused
+                        && refused.code() == ErrorCode.OVERLOADED);
   }
 
   private List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {

@@ -227,11 +227,15 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
     lastAttempts.values().removeIf(CompletableFuture::isDone);
     CompletableFuture<?> last =
         lastAttempts.getOrDefault(queue, CompletableFuture.completedFuture(true));
-    lastAttempts.put(queue, last.whenCompleteAsync((result, error) -> {
-      if (step.isWaiting.getAndSet(false)) {
-        attempt(key, step);
-      }
-    }, threads));
+    lastAttempts.put(
+        queue,
+        last.whenCompleteAsync(
+            (result, error) -> {
+              if (step.isWaiting.getAndSet(false)) {
+                attempt(key, step);
+              }
+            },
+            threads));
   }
 
   private void attempt(Key key, S step) {

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.internal.v1.Actor;
-import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
@@ -355,13 +352,10 @@ class TenantPauseTest {
             BackgroundThrottle.unlimited(),
             () -> minutes.get() > 30,
             () -> TimeUnit.MINUTES.toNanos(minutes.incrementAndGet()));
-    batch.recordAs(
-        JobRecord.newBuilder()
-            .setJobId(JOB)
-            .setActor(Actor.newBuilder().setTenant("system").setSubject("ann"))
-            .build(),
-        CatalogView.getDefaultInstance());
-    batch.writeWithin(job, CatalogView.getDefaultInstance());
+    apply(
+        new Command.CatalogUpdate(
+            List.of(),
+            List.of(StoredHolds.hold(JOB, new StoredHolds.HeldRevision(before, 1, TENANT)))));
     batch.delete(new WriteBatch.Destination(TENANT, 0, 1), "a".getBytes(UTF_8), Condition.ALWAYS);
 
     assertThatThrownBy(batch::flush).hasMessageContaining("disk may be full");
