@@ -64,7 +64,7 @@ public final class Batch {
   public Batch put(byte[] key, byte[] value, PutOptions options) {
     ByteSink json = start("put", key);
     json.write(ascii(",\"value\":"));
-    JsonBytes.write(json, value);
+    JsonBytes.writeBounded(json, value);
     PutRequest.Builder put = NodeMessages.put(key, value, options, "");
     return add(
         json,
@@ -123,7 +123,7 @@ public final class Batch {
         .setCondition(ofOneRevision(condition));
     ByteSink json = start("append", key);
     json.write(ascii(",\"value\":"));
-    JsonBytes.write(json, suffix);
+    JsonBytes.writeBounded(json, suffix);
     return add(json, condition, "", message);
   }
 
@@ -183,7 +183,7 @@ public final class Batch {
   private boolean fitsExactly(byte[] key, byte[] value) {
     ByteSink probe = new ByteSink(key.length + value.length + 64);
     JsonBytes.write(probe, key);
-    JsonBytes.write(probe, value);
+    JsonBytes.writeBounded(probe, value);
     return bytes() + MAX_PUT_OVERHEAD + probe.size() <= Limits.MAX_REQUEST_BYTES;
   }
 

@@ -67,7 +67,7 @@ public final class Comparisons {
   public Comparisons value(byte[] key, Relation relation, byte[] value) {
     Keys.checkValue(value.length);
     start(key, relation, "value").setValue(ByteString.copyFrom(value));
-    JsonBytes.write(json, value);
+    JsonBytes.writeBounded(json, value);
     json.write('}');
     return this;
   }

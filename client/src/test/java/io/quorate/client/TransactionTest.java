@@ -23,6 +23,7 @@ class TransactionTest {
 
     assertThat(Transaction.always().put("k", zeros).build().toJson().length)
         .isLessThan(Limits.MAX_REQUEST_BYTES);
+    assertThat(new Batch().put(ODD, zeros).bytes()).isLessThan(Limits.MAX_REQUEST_BYTES);
   }
 
   @Test
