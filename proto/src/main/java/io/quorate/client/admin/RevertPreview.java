@@ -25,8 +25,22 @@ public record RevertPreview(
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<KeyMatch> matchedPrefixes) {
   /** An older gateway sends no matched prefixes. */
-  public RevertPreview {
-    matchedPrefixes = Lists.copyOrEmpty(matchedPrefixes);
+  public RevertPreview(
+      @Nullable String asOf,
+      String position,
+      List<RevertedKey> items,
+      byte @Nullable [] nextStart,
+      @Nullable String changedAt,
+      @Nullable String warning,
+      List<KeyMatch> matchedPrefixes) {
+    // A compact constructor would lose the array's annotation.
+    this.asOf = asOf;
+    this.position = position;
+    this.items = items;
+    this.nextStart = nextStart;
+    this.changedAt = changedAt;
+    this.warning = warning;
+    this.matchedPrefixes = Lists.copyOrEmpty(matchedPrefixes);
   }
 
   /** Creates a page without matched prefixes. */

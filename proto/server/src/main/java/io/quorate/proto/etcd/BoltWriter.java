@@ -49,7 +49,7 @@ final class BoltWriter {
       meta.putInt(Bolt.MAGIC).putInt(FORMAT_VERSION).putInt(PAGE_BYTES).putInt(0);
       meta.putLong(rootPage).putLong(0).putLong(NO_FREELIST).putLong(pages).putLong(transaction);
       meta.putLong(Bolt.checksum(meta));
-      var unused = write(page(Bolt.META, 0, Bolt.META_BYTES).put(meta.array()));
+      var unused = write(page(Bolt.META, 0, Bolt.META_BYTES).put(meta.rewind()));
     }
   }
 
@@ -93,6 +93,7 @@ final class BoltWriter {
         .putInt(pages - 1);
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // Each buffer has an array of its own.
   private long write(ByteBuffer pages) {
     long first = nextPage;
     nextPage += pages.capacity() / PAGE_BYTES;

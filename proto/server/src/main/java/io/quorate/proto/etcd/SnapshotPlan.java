@@ -57,7 +57,7 @@ public final class SnapshotPlan {
   }
 
   static long elementBytes(KeyValue version) {
-    return Bolt.ELEMENT_BYTES + EtcdSchema.REVISION_BYTES + version.getSerializedSize();
+    return Bolt.ELEMENT_BYTES + EtcdSchema.REVISION_BYTES + (long) version.getSerializedSize();
   }
 
   public long keys() {

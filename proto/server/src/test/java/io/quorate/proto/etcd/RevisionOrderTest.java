@@ -6,13 +6,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RevisionOrderTest {
   private static String text(RevisionOrder.Item item) {
-    return "%05d %s".formatted(item.revision(), HexFormat.of().formatHex(item.id()));
+    return String.format(
+        Locale.ROOT, "%05d %s", item.revision(), HexFormat.of().formatHex(item.id()));
   }
 
   @ParameterizedTest

@@ -183,7 +183,7 @@ public sealed interface Command {
    *
    * @param catalogRevision for {@link Step#BEGIN}, one at which the job was running; else 0
    */
-  record Pause(Step step, int tenantId, long jobId, long catalogRevision) implements Command {
+  record Pause(Pause.Step step, int tenantId, long jobId, long catalogRevision) implements Command {
     /** The steps, with their codes in the log. */
     public enum Step {
       BEGIN(1),
@@ -201,7 +201,7 @@ public sealed interface Command {
         this.code = code;
       }
 
-      static Step ofCode(int code) {
+      static Pause.Step ofCode(int code) {
         if (code < 1 || code > values().length) {
           throw new MalformedException("unknown step of a pause " + code);
         }
@@ -215,7 +215,7 @@ public sealed interface Command {
       }
     }
 
-    public Pause(Step step, int tenantId, long jobId) {
+    public Pause(Pause.Step step, int tenantId, long jobId) {
       this(step, tenantId, jobId, 0);
     }
 
@@ -226,7 +226,7 @@ public sealed interface Command {
   }
 
   /** A step of the erasure of purged data. It needs the format level {@code LONG_RUNNING}. */
-  record Erase(Step step) implements Command {
+  record Erase(Erase.Step step) implements Command {
     /** The steps, with their codes in the log. */
     public enum Step {
       /** Makes the group record purges from now on, and records the earlier ones. */
@@ -242,7 +242,7 @@ public sealed interface Command {
         this.code = code;
       }
 
-      static Step ofCode(int code) {
+      static Erase.Step ofCode(int code) {
         if (code < 1 || code > values().length) {
           throw new MalformedException("unknown step of an erasure " + code);
         }
