@@ -17,6 +17,8 @@ import io.quorate.etcd.v3.PutRequest;
 import io.quorate.etcd.v3.PutResponse;
 import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.RangeResponse;
+import io.quorate.etcd.v3.TxnRequest;
+import io.quorate.etcd.v3.TxnResponse;
 import io.quorate.proto.certs.CertificateKind;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.BackgroundCommand;
@@ -32,11 +34,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -251,8 +257,7 @@ final class MigrateIT {
     assertThat(get(moved, "lock/a").getCreateRevision())
         .isStrictlyBetween(
             get(moved, "lock/c").getCreateRevision(), get(moved, "lock/b").getCreateRevision());
-    var revoke = LeaseRequest.newBuilder().setID(3).build();
-    moved.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseResponse.getDefaultInstance());
+    revoke(moved, 3);
     assertThat(keys(moved)).contains("event", "short").doesNotContain("revoked");
   }
 
@@ -498,6 +503,185 @@ final class MigrateIT {
     assertThat(etcd.ctl(root + "user list").out().lines()).containsExactly("a", "b", "root");
     migrate(options.replace("--switch", "--unfence")).run().orFail();
     old.put("/a/key", "y");
+  }
+
+  @Test
+  void aRunWithoutTheHookDoesNotUseItUp() throws Exception {
+    fill(1);
+    Path repointed = directory.resolve("repointed");
+    String options = SWITCH + " --on-switch >" + repointed;
+    assertFails(migrate(SWITCH + " --on-switch false").run(), ExitCode.ERROR, "stays fenced");
+    migrate(SWITCH).run().orFail();
+
+    migrate(options).run().orFail();
+
+    assertThat(repointed).exists();
+    Files.delete(repointed);
+    assertThat(migrate(options).run().orFail().err()).contains("is not run again");
+    assertThat(repointed).doesNotExist();
+  }
+
+  /** Lets the role {@code a} write /a/, signs in as root, and returns the options for a switch. */
+  private String enableRoles() throws Exception {
+    ctl("user add root:secret", "user grant-role root root", "role add a");
+    ctl("role grant-permission a --prefix readwrite /a/", "auth enable");
+    old.signIn("root", "secret");
+    Path password = Files.writeString(directory.resolve("password"), "secret\n");
+    return SWITCH + " --prefix /a/ --user root --password-file " + password;
+  }
+
+  @Test
+  void aLatePutOfRootIsReportedEvenAfterACompaction() throws Exception {
+    String options = enableRoles();
+
+    Command.Ended ended =
+        migrate(options + " --on-switch true").at("is ready", () -> old.put("/a/late", "x")).run();
+
+    assertFails(ended, ExitCode.CONFLICT, "a put of the key /a/late");
+    assertFails(migrate(options).run(), ExitCode.CONFLICT, "a put of the key /a/late");
+    ctl("--user root:secret compact " + old.put("/b/key", "x"));
+    assertFails(migrate(options).run(), ExitCode.CONFLICT, "a put of the key /a/late");
+  }
+
+  @Test
+  void aLateDeletionIsReportedUnlessTheKeyHadALease() throws Exception {
+    old.put("/a/key", "x");
+    grant(1, 1_000, "/a/event");
+    String options = enableRoles();
+    migrate(options).run().orFail();
+    ctl("--user root:secret lease revoke 1");
+    old.put("/b/key", "x");
+    migrate(options).run().orFail();
+
+    ctl("--user root:secret del /a/key");
+
+    assertFails(migrate(options).run(), ExitCode.CONFLICT, "a deletion of the key /a/key");
+  }
+
+  @Test
+  void aRerunDoesNotRepointClientsWhoseLeasesTheTenantHasLost() throws Exception {
+    grant(1, 1_000, "held");
+    grant(2, 1_000);
+    assertFails(migrate(SWITCH + " --on-switch false").run(), ExitCode.ERROR, "stays fenced");
+    revoke(moved, 2);
+    assertFails(migrate(SWITCH + " --on-switch false").run(), ExitCode.ERROR, "stays fenced");
+    revoke(moved, 1);
+    Path repointed = directory.resolve("repointed");
+
+    Command.Ended ended = migrate(SWITCH + " --on-switch >" + repointed).run();
+
+    assertFails(ended, ExitCode.CONFLICT, "with the key held");
+    assertThat(ended.err()).contains("--unfence");
+    assertThat(repointed).doesNotExist();
+    assertFails(migrate(SWITCH).run(), ExitCode.CONFLICT, "with the key held");
+  }
+
+  private static void revoke(EtcdClient client, long id) {
+    var request = LeaseRequest.newBuilder().setID(id).build();
+    client.call("etcdserverpb.Lease/LeaseRevoke", request, LeaseResponse.getDefaultInstance());
+  }
+
+  @Test
+  void aSlowHookOutlastsOnlyTheLeasesThatNobodyRenews() throws Exception {
+    Path done = directory.resolve("done");
+    Path hook =
+        Files.writeString(
+            directory.resolve("hook"), "until [ -e %s ]; do sleep 0.1; done".formatted(done));
+    FutureTask<Void> holder =
+        new FutureTask<>(
+            () -> {
+              try {
+                while (keys(moved).contains("abandoned")) {
+                  ctl("lease keep-alive --once 1");
+                  Thread.sleep(1_000);
+                }
+                return null;
+              } finally {
+                Files.createFile(done);
+              }
+            });
+
+    migrate(SWITCH + " --full-ttl --on-switch sh<" + hook)
+        .at(
+            "preparing the leases",
+            () -> {
+              grant(1, 31, "held");
+              grant(2, 35, "abandoned");
+            })
+        .at("is ready", () -> new Thread(holder).start())
+        .run()
+        .orFail();
+
+    holder.get();
+    assertThat(keys(moved)).containsExactly("held");
+  }
+
+  @Test
+  void aFenceThatWasLiftedByHandIsExplained() throws Exception {
+    migrate(SWITCH).run().orFail();
+    ctl("alarm disarm");
+
+    Command.Ended ended = migrate(SWITCH).run();
+
+    assertFails(ended, ExitCode.CONFLICT, "may have writes that the tenant lacks");
+    assertThat(ended.err()).contains("--unfence");
+  }
+
+  @Test
+  void permissionsWithOneStartKeyAreRejectedByADryRun() throws Exception {
+    String options = enableRoles();
+    ctl("--user root:secret role grant-permission a readwrite /a/");
+
+    assertFails(migrate(options + " --dry-run").run(), ExitCode.CONFLICT, "start at the key /a/");
+  }
+
+  @Test
+  void aDryRunFindsThatTheLeasedKeysExceedTheHeap() throws Exception {
+    grant(1, 1_000);
+    for (int batch = 0; batch < 70; batch++) {
+      TxnRequest.Builder puts = TxnRequest.newBuilder();
+      for (int i = 0; i < 128; i++) {
+        ByteString key = bytes(batch + "/" + i + "k".repeat(4_000));
+        puts.addSuccessBuilder().getRequestPutBuilder().setKey(key).setLease(1);
+      }
+      old.call("etcdserverpb.KV/Txn", puts.build(), TxnResponse.getDefaultInstance());
+    }
+    Map<String, String> small = new HashMap<>(environment);
+    small.put("QUORATE_CLI_OPTS", "-Xmx64m");
+    String line = "etcd migrate --dry-run --timeout 60 --endpoints %s --state %s/state";
+    List<String> command =
+        cluster.cluster().distribution().command(line.formatted(etcd.url(), directory).split(" "));
+
+    assertFails(Command.run(command, small, Await.PATIENCE), ExitCode.ERROR, "raise -Xmx");
+  }
+
+  @Test
+  void aRegistryIsOrderedBeforeThePause() throws Exception {
+    List<String> instances = new ArrayList<>();
+    for (long id = 60; id > 0; id--) {
+      instances.add("service/" + Long.toHexString(id));
+      grant(id, 250, "service/" + Long.toHexString(id));
+    }
+    AtomicLong fenced = new AtomicLong();
+
+    migrate(SWITCH)
+        .at(
+            "preparing the leases",
+            () -> {
+              for (long id : List.of(0x63L, 0x61L, 0x62L)) {
+                instances.add("service/" + Long.toHexString(id));
+                grant(id, 250, "service/" + Long.toHexString(id));
+              }
+            })
+        .at("fenced etcd", () -> fenced.set(all(moved).getHeader().getRevision()))
+        .run()
+        .orFail();
+
+    List<KeyValue> rows = new ArrayList<>(all(moved).getKvsList());
+    rows.sort(Comparator.comparingLong(KeyValue::getCreateRevision));
+    assertThat(rows).map(row -> row.getKey().toStringUtf8()).isEqualTo(instances);
+    assertThat(rows).map(KeyValue::getCreateRevision).doesNotHaveDuplicates();
+    assertThat(rows.get(59).getCreateRevision()).isLessThanOrEqualTo(fenced.get());
   }
 
   @Test

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.quorate.cli.CliException;
 import io.quorate.etcd.v3.DeleteRangeRequest;
 import io.quorate.etcd.v3.PutRequest;
 import io.quorate.etcd.v3.RequestOp;
@@ -24,9 +23,18 @@ import java.util.function.BiConsumer;
 })
 sealed interface Fence permits AlarmFence, RoleFence {
 
+  /** etcd accepts a write that the fence should stop. */
+  final class Breach extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Breach(String how) {
+      super("the fence does not hold: " + how);
+    }
+  }
+
   void raise(Source source);
 
-  /** Throws unless etcd rejects a put, a deletion and a transaction. */
+  /** Throws a {@link Breach} unless etcd rejects a put, a deletion and a transaction. */
   void verify(Source source, Prefix prefix);
 
   void lift(Source source);
@@ -68,6 +76,6 @@ sealed interface Fence permits AlarmFence, RoleFence {
         throw e;
       }
     }
-    throw CliException.error("the fence does not hold: etcd accepts " + method);
+    throw new Breach("etcd accepts " + method);
   }
 }

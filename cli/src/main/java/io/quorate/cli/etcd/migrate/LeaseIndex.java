@@ -2,6 +2,7 @@ package io.quorate.cli.etcd.migrate;
 
 import com.google.protobuf.ByteString;
 import io.quorate.cli.CliException;
+import io.quorate.cli.output.Units;
 import io.quorate.etcd.v3.KeyValue;
 import io.quorate.proto.op.LeaseIds;
 import java.util.Collection;
@@ -24,12 +25,24 @@ final class LeaseIndex {
   /** The leases that the tenant has, with the time at which each was then due in the source. */
   private final Map<Long, Long> dueNanos = new HashMap<>();
 
-  private final long maxBytes = Runtime.getRuntime().maxMemory() / 2;
   private long bytes;
 
   /** The id of a lease in the tenant. Quorate's ids have one bit less than etcd's. */
   static long idInTenant(long lease) {
     return LeaseIds.anywhere(lease);
+  }
+
+  /** The memory that a key with a lease takes. */
+  static long size(ByteString key) {
+    return (long) key.size() + ENTRY_BYTES;
+  }
+
+  static void requireFit(long totalBytes) {
+    if (totalBytes > Runtime.getRuntime().maxMemory() / 2) {
+      throw CliException.error(
+          "the keys with a lease need %s or more, which must fit into half of the heap; raise -Xmx in QUORATE_CLI_OPTS"
+              .formatted(Units.bytes(totalBytes)));
+    }
   }
 
   /** Notes a key's current state, and returns its lease in the tenant; 0 if it has none yet. */
@@ -38,11 +51,8 @@ final class LeaseIndex {
     if (row.getLease() == 0) {
       return 0;
     }
-    bytes += row.getKey().size() + ENTRY_BYTES;
-    if (bytes > maxBytes) {
-      throw CliException.error(
-          "the keys with a lease don't fit into half of the heap; raise -Xmx in QUORATE_CLI_OPTS");
-    }
+    bytes += size(row.getKey());
+    requireFit(bytes);
     keys.put(
         row.getKey(),
         new Leased(row.getKey(), row.getLease(), row.getCreateRevision(), row.getValue().size()));
@@ -51,7 +61,7 @@ final class LeaseIndex {
 
   void remove(ByteString key) {
     if (keys.remove(key) != null) {
-      bytes -= key.size() + ENTRY_BYTES;
+      bytes -= size(key);
     }
   }
 

@@ -186,16 +186,23 @@ public final class MigrateCommand extends ResultCommand {
     SourcePages pages = new SourcePages(source, Prefix.of(prefix));
     ByteString cursor = ByteString.EMPTY;
     long keys = 0;
+    long leasedBytes = 0;
     try {
       do {
         RangeResponse page = pages.read(cursor, 0);
         page.getKvsList().forEach(Mirror::requireFit);
         keys += page.getKvsCount();
+        leasedBytes +=
+            page.getKvsList().stream()
+                .filter(row -> row.getLease() != 0)
+                .mapToLong(row -> LeaseIndex.size(row.getKey()))
+                .sum();
         cursor = SourcePages.next(page);
       } while (!cursor.isEmpty());
     } catch (Mirror.UnfitKey e) {
       throw new CliException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
     }
+    LeaseIndex.requireFit(leasedBytes);
     return keys;
   }
 

@@ -2,6 +2,7 @@ package io.quorate.cli.etcd.migrate;
 
 import com.google.protobuf.ByteString;
 import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.etcd.migrate.MigrationState.Phase;
 import io.quorate.cli.output.Units;
 import io.quorate.client.QuorateClient;
@@ -244,8 +245,10 @@ final class Migration implements AutoCloseable {
           try (LeaseTransfer leases =
               new LeaseTransfer(client, target, sourceLeases, leased, hasFullTtls, progress::say)) {
             long fencedNanos = handOver(mirror, fence, leases);
+            leases.handOver();
             complete(repoint);
             long pauseMs = msSince(fencedNanos);
+            checkAfterRepoint(fence);
             warnOfChangedIds();
             return new Report(
                 mirror.position(), keys, bytes, leased.granted().size(), pauseMs, true);
@@ -274,12 +277,15 @@ final class Migration implements AutoCloseable {
       leases.finish();
       mirror.catchUp();
       if (mirror.puts() != puts) {
-        throw CliException.error("the fence does not hold: a client with the role root writes");
+        throw new Fence.Breach("a client with the role root writes");
       }
       MigrationChecks.requireBelowFloor(state.parties(), mirror.position());
       target.requireNoForeignWrite();
       target.close();
       var unused = client.kv().compact(0);
+    } catch (Fence.Breach e) {
+      lift(fence);
+      throw new CliException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
     } catch (RuntimeException e) {
       lift(fence);
       throw e;
@@ -308,19 +314,50 @@ final class Migration implements AutoCloseable {
 
   /** Finishes a switch that has reached {@link Phase#READY}, and checks its fence again. */
   Report confirm(@Nullable Runnable repoint) {
-    Objects.requireNonNull(state.fence()).verify(source, prefix);
-    complete(repoint);
+    Fence fence = Objects.requireNonNull(state.fence());
+    LateWrites.requireNone(source, prefix, state, progress::say);
+    try {
+      fence.verify(source, prefix);
+    } catch (Fence.Breach e) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          e.getMessage() + ", so it may have writes that the tenant lacks. " + LateWrites.ADVICE,
+          e);
+    }
+    if (state.phase() == Phase.READY || (state.phase() == Phase.REPORTED && repoint != null)) {
+      keeper().requireLeases();
+      complete(repoint);
+      checkAfterRepoint(fence);
+    } else if (repoint != null) {
+      progress.say("--on-switch has succeeded before, and is not run again");
+    }
     return new Report(state.revision(), 0, 0, 0, 0, true);
   }
 
+  private LeaseKeeper keeper() {
+    return new LeaseKeeper(client, new SourceLeases(source, prefix), prefix, progress::say);
+  }
+
   private void complete(@Nullable Runnable repoint) {
-    if (state.phase() == Phase.READY) {
-      target.release();
-      progress.say("the tenant is ready for etcd's clients");
-      if (repoint != null) {
-        repoint.run();
+    target.release();
+    progress.say("the tenant is ready for etcd's clients");
+    if (repoint != null) {
+      keeper().keepDuring(repoint);
+    }
+    save(state.in(repoint == null ? Phase.REPORTED : Phase.SWITCHED, state.fence()));
+  }
+
+  private void checkAfterRepoint(Fence fence) {
+    try {
+      LateWrites.requireNone(source, prefix, state, progress::say);
+    } catch (SourceException e) {
+      String text = "the switch was made, but etcd could not be checked for later writes";
+      if (fence instanceof RoleFence) {
+        progress.say(text + "; run this command again");
+        throw e;
       }
-      save(state.in(Phase.SWITCHED, state.fence()));
+      // The alarm stops all users, and the operator's command may have stopped etcd.
+      progress.say("warning: %s: %s".formatted(text, e.getMessage()));
     }
   }
 

@@ -35,6 +35,8 @@ record MigrationState(
     SWITCHING,
     /** The tenant belongs to its clients, and is never written again. */
     READY,
+    /** A run without the operator's command has reported the switch, so clients may have moved. */
+    REPORTED,
     /** The operator's command has succeeded too. */
     SWITCHED
   }
@@ -65,7 +67,7 @@ record MigrationState(
   }
 
   boolean hasSwitched() {
-    return phase == Phase.READY || phase == Phase.SWITCHED;
+    return phase.compareTo(Phase.READY) >= 0;
   }
 
   MigrationState in(Phase next, @Nullable Fence nextFence) {

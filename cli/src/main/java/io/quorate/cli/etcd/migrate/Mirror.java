@@ -117,6 +117,8 @@ final class Mirror implements AutoCloseable {
   Page copy(ByteString start) {
     Page page = merge(start, row -> target.put(row.getKey(), row.getValue(), 0), target::delete);
     target.flush();
+    // The comparison notes them too, but too small a heap should not cost a whole copy.
+    page.rows().forEach(leased::put);
     return page;
   }
 

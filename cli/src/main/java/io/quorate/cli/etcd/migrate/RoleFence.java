@@ -71,12 +71,18 @@ record RoleFence(String probeUser, List<Grant> grants) implements Fence {
 
   private static void addGrants(Source source, String role, Prefix prefix, List<Grant> grants) {
     RoleRequest request = RoleRequest.newBuilder().setRole(role).build();
-    for (KeyPermission right :
-        source.call("Auth/RoleGet", request, RoleGetResponse.parser()).getPermList()) {
+    List<KeyPermission> rights =
+        source.call("Auth/RoleGet", request, RoleGetResponse.parser()).getPermList();
+    for (KeyPermission right : rights) {
       if (right.getPermType() == KeyPermission.Type.READ || !prefix.overlaps(right)) {
         continue;
       } else if (!prefix.contains(right)) {
         throw impossible("one permission of the role " + role + " covers it and other keys");
+      } else if (rights.stream().filter(any -> any.getKey().equals(right.getKey())).count() > 1) {
+        // A grant replaces only the first permission with its key, and otherwise adds another.
+        throw impossible(
+            "several permissions of the role %s start at the key %s, and etcd can't change those; keep only the widest"
+                .formatted(role, Prefix.show(right.getKey())));
       }
       grants.add(
           new Grant(

@@ -7,6 +7,7 @@ import io.quorate.etcd.v3.LeaseTimeToLiveRequest;
 import io.quorate.etcd.v3.LeaseTimeToLiveResponse;
 import io.quorate.proto.op.Limits;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /** Reads the leases that belong to a prefix: those with a key in it, and those without any key. */
 final class SourceLeases {
@@ -52,31 +55,39 @@ final class SourceLeases {
   /** Reads the leases by id, given those that are known to have keys in the prefix. */
   Map<Long, Lease> read(Set<Long> used) {
     Set<Long> ids = new TreeSet<>(used);
-    source
+    ids().stream().filter(id -> !foreign.contains(id)).forEach(ids::add);
+    Map<Long, Lease> leases = new HashMap<>();
+    describe(ids, id -> !prefix.bytes().isEmpty() && !used.contains(id), any -> add(any, leases));
+    requireFit(leases.keySet());
+    return leases;
+  }
+
+  /** The ids of all of etcd's leases, whatever their keys. */
+  List<Long> ids() {
+    return source
         .call("Lease/LeaseLeases", EmptyRequest.getDefaultInstance(), LeaseLeasesResponse.parser())
         .getLeasesList()
         .stream()
         .map(LeaseLeasesResponse.Status::getID)
-        .filter(id -> !foreign.contains(id))
-        .forEach(ids::add);
+        .toList();
+  }
+
+  /** Passes on etcd's state of each lease. One that has ended has no positive TTL. */
+  void describe(
+      Collection<Long> ids, LongPredicate withKeys, Consumer<LeaseTimeToLiveResponse> sink) {
     List<LeaseTimeToLiveRequest> requests =
         ids.stream()
             .map(
                 id ->
                     LeaseTimeToLiveRequest.newBuilder()
                         .setID(id)
-                        .setKeys(!prefix.bytes().isEmpty() && !used.contains(id))
+                        .setKeys(withKeys.test(id))
                         .build())
             .toList();
-    Map<Long, Lease> leases = new HashMap<>();
     for (int from = 0; from < requests.size(); from += CONCURRENT_CALLS) {
       var some = requests.subList(from, Math.min(requests.size(), from + CONCURRENT_CALLS));
-      source
-          .callAll("Lease/LeaseTimeToLive", some, LeaseTimeToLiveResponse.parser())
-          .forEach(response -> add(response, leases));
+      source.callAll("Lease/LeaseTimeToLive", some, LeaseTimeToLiveResponse.parser()).forEach(sink);
     }
-    requireFit(leases.keySet());
-    return leases;
   }
 
   private void add(LeaseTimeToLiveResponse response, Map<Long, Lease> leases) {

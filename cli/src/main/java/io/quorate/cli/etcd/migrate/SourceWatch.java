@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SourceWatch implements AutoCloseable {
   private final Source source;
   private final Runnable checkSource;
+  private boolean hasPrevious;
   private @Nullable SourceCall call;
 
   /** All events up to this revision were delivered. */
@@ -37,6 +38,11 @@ final class SourceWatch implements AutoCloseable {
     this.source = source;
     this.position = position;
     this.checkSource = checkSource;
+  }
+
+  /** Makes each event carry the key's previous state. Call it before the first event is read. */
+  void includePrevious() {
+    hasPrevious = true;
   }
 
   long position() {
@@ -99,11 +105,12 @@ final class SourceWatch implements AutoCloseable {
             .setKey(Source.ZERO)
             .setRangeEnd(Source.ZERO)
             .setStartRevision(position + 1)
+            .setPrevKv(hasPrevious)
             .setFragment(true);
     return source.stream("Watch/Watch", WatchRequest.newBuilder().setCreateRequest(all).build());
   }
 
-  private static SourceException compacted() {
+  static SourceException compacted() {
     return new SourceException(GrpcStatus.OUT_OF_RANGE, SourceException.COMPACTED);
   }
 
