@@ -200,6 +200,9 @@ public final class ImportCommand extends ResultCommand {
     LineReader reader = new LineReader(records.lines());
     Kv kv = target.client().kv();
     Duration retryFor = Duration.ofSeconds(retryForSeconds);
+    if (leased != null) {
+      leased.checkIds(target.client().leases(), retryFor);
+    }
     ImportCheckpoint resumption =
         new ImportCheckpoint(
             stateFile(

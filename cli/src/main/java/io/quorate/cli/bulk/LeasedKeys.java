@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.quorate.cli.CliException;
 import io.quorate.client.Batch;
 import io.quorate.client.Kv;
+import io.quorate.client.LeaseInfo;
 import io.quorate.client.Leases;
 import io.quorate.client.PutOptions;
 import io.quorate.etcd.v3.StoredLease;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.etcd.EntrySpool;
+import io.quorate.proto.etcd.SnapshotLeases;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Limits;
@@ -18,9 +20,11 @@ import io.quorate.proto.queue.QueueName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -36,7 +40,12 @@ final class LeasedKeys {
   /** The remaining seconds of each lease, by its id in the tenant. */
   private final Map<Long, Long> seconds = new HashMap<>();
 
-  private final Set<Long> granted = new HashSet<>();
+  /** The ids that unrelated leases of the tenant have. */
+  private final Set<Long> taken = new HashSet<>();
+
+  /** The id that each granted lease has got. */
+  private final Map<Long, Long> granted = new HashMap<>();
+
   private Batch batch = new Batch();
   private long expired;
 
@@ -82,6 +91,61 @@ final class LeasedKeys {
     return keys.count();
   }
 
+  /**
+   * Finds the ids that the tenant uses for other leases, before anything is written. A lease counts
+   * as that of an earlier run if it has the same TTL, and this import attaches its first key to it.
+   */
+  void checkIds(Leases leases, Duration retryFor) throws IOException, InterruptedException {
+    Map<Long, byte[]> firstKeys = new HashMap<>();
+    for (LeaseInfo lease : new Backoff(retryFor).retry(leases::list)) {
+      if (!seconds.containsKey(lease.id())) {
+        continue;
+      } else if (lease.ttlMs() != ttl(lease.id()).toMillis()) {
+        taken.add(lease.id());
+        continue;
+      }
+      new Backoff(retryFor)
+          .retry(() -> firstKey(leases, lease.id()))
+          .ifPresent(key -> firstKeys.put(lease.id(), key));
+    }
+    if (!firstKeys.isEmpty()) {
+      keys.forEach(
+          entry -> {
+            if (Arrays.equals(firstKeys.get(entry.end().leaseId()), entry.key())) {
+              firstKeys.remove(entry.end().leaseId());
+            }
+          });
+    }
+    taken.addAll(firstKeys.keySet());
+    for (long leaseId : taken) {
+      // No client knows the id of a lease that stands for a TTL, so that one can change.
+      if (!SnapshotLeases.isOfTtl(leaseId)) {
+        throw inUse(leaseId);
+      }
+    }
+  }
+
+  private static Optional<byte[]> firstKey(Leases leases, long leaseId) {
+    try {
+      return leases.infoWithKeys(leaseId).keys().stream().findFirst();
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.LEASE_NOT_FOUND) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static CliException inUse(long leaseId) {
+    return CliException.conflict(
+        "the tenant has another lease with the id %s; revoke it, import into another tenant, or omit --keep-leases"
+            .formatted(leaseId));
+  }
+
+  private Duration ttl(long leaseId) {
+    return Duration.ofSeconds(seconds.getOrDefault(leaseId, 1L));
+  }
+
   /** Grants the leases and writes the keys. Returns the number of keys whose lease ended first. */
   long write(Kv kv, Leases leases, Duration retryFor) throws IOException, InterruptedException {
     BatchSender sender = new BatchSender(kv, retryFor);
@@ -91,15 +155,15 @@ final class LeasedKeys {
           if (isQueued || !batch.hasRoomFor(entry.key(), entry.value())) {
             send(sender);
           }
-          grant(leases, entry.end().leaseId(), retryFor);
-          batch.put(entry.key(), entry.value(), PutOptions.DEFAULT.endsWith(entry.end().leaseId()));
+          long leaseId = grant(leases, entry.end().leaseId(), retryFor);
+          batch.put(entry.key(), entry.value(), PutOptions.DEFAULT.endsWith(leaseId));
           if (isQueued) {
             send(sender);
           }
         });
     send(sender);
     for (long leaseId : seconds.keySet()) {
-      grant(leases, leaseId, retryFor);
+      long unused = grant(leases, leaseId, retryFor);
     }
     return expired;
   }
@@ -111,19 +175,33 @@ final class LeasedKeys {
     return new String(entry.key(), ISO_8859_1).endsWith(digits);
   }
 
-  private void grant(Leases leases, long leaseId, Duration retryFor) throws InterruptedException {
-    if (!granted.add(leaseId)) {
-      return;
+  /** Grants a lease unless that was done, and returns its id in the tenant. */
+  private long grant(Leases leases, long leaseId, Duration retryFor) throws InterruptedException {
+    Long known = granted.get(leaseId);
+    if (known != null) {
+      return known;
     }
-    Duration ttl = Duration.ofSeconds(seconds.getOrDefault(leaseId, 1L));
+    Duration ttl = ttl(leaseId);
+    long id =
+        new Backoff(retryFor)
+            .retry(() -> taken.contains(leaseId) ? leases.grant(ttl) : grantAs(leases, leaseId));
+    granted.put(leaseId, id);
+    return id;
+  }
+
+  private long grantAs(Leases leases, long leaseId) {
     try {
-      var unused = new Backoff(retryFor).retry(() -> leases.grant(ttl, leaseId));
+      return leases.grant(ttl(leaseId), leaseId);
     } catch (QuorateException e) {
-      // An earlier attempt or run has granted it.
       if (e.code() != ErrorCode.LEASE_EXISTS) {
         throw e;
       }
     }
+    // An earlier attempt or run has granted it, or another client since the ids were checked.
+    if (leases.info(leaseId).ttlMs() != ttl(leaseId).toMillis()) {
+      throw inUse(leaseId);
+    }
+    return leaseId;
   }
 
   private void send(BatchSender sender) throws InterruptedException {

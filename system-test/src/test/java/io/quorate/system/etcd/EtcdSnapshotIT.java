@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.quorate.cli.ExitCode;
 import io.quorate.client.Batch;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
@@ -280,6 +281,42 @@ class EtcdSnapshotIT {
               keys(copy, true).stream().sorted(Comparator.comparing(KeyValue::getCreateRevision)))
           .extracting(KeyValue::getKey)
           .isEqualTo(queue);
+    }
+  }
+
+  private static Path saveWithTtl(String tenant, Duration ttl) throws Exception {
+    etcd.createTenant(tenant);
+    try (QuorateClient client = etcd.cluster().clientBuilder().timeout(Await.PATIENCE).build()) {
+      var unused = client.auth().login(tenant, "ann", EtcdCluster.PASSWORD);
+      client.kv().put("key", new byte[0], PutOptions.DEFAULT.endsAfter(ttl));
+    }
+    return save(tenant);
+  }
+
+  @Test
+  void anImportAttachesNoKeyToAnUnrelatedLease() throws Exception {
+    Path hour = saveWithTtl("hour", Duration.ofHours(1));
+    Path month = saveWithTtl("month", Duration.ofDays(30));
+    try (EtcdClient source = newTenant("chosen");
+        EtcdClient copy = newTenant("merged")) {
+      etcd.owner("merged", "kv import " + hour + " --keep-leases --prefix a/").orFail();
+      etcd.owner("merged", "kv import " + month + " --keep-leases --prefix b/").orFail();
+
+      List<KeyValue> rows = keys(copy, false);
+      assertThat(lease(copy, rows.get(0).getLease()).getTTL()).isLessThan(7_200);
+      assertThat(lease(copy, rows.get(1).getLease()).getTTL()).isGreaterThan(29 * 86_400);
+
+      grant(source, 7, 600);
+      put(source, "leased", 7);
+      source.put("plain", "v");
+      String line = "kv import " + save("chosen") + " --keep-leases --prefix ";
+      etcd.owner("merged", line + "c/").orFail();
+      etcd.owner("merged", line + "c/").orFail();
+      Command.Ended taken = etcd.owner("merged", line + "d/");
+
+      assertThat(taken.exitCode()).isEqualTo(ExitCode.CONFLICT);
+      assertThat(taken.err()).contains("another lease with the id 7");
+      assertThat(keys(copy, true)).hasSize(4);
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.proto.etcd;
 import io.quorate.etcd.v3.StoredLease;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.LeaseState;
+import io.quorate.proto.op.Limits;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * The leases of a snapshot. etcd has no keys with a TTL of their own, so those that expire at about
  * the same time share a new lease. Not thread-safe.
  */
-final class SnapshotLeases {
+public final class SnapshotLeases {
   /** A TTL is rounded up to this many binary digits of seconds, which adds less than 1 %. */
   private static final int TTL_DIGITS = 8;
 
@@ -50,6 +51,12 @@ final class SnapshotLeases {
     leases.put(
         lease.leaseId(),
         2L * remaining > ttl ? new Times(ttl, remaining) : new Times(remaining, 0));
+  }
+
+  /** Whether an id is one of those that every snapshot gives to the leases for keys with a TTL. */
+  public static boolean isOfTtl(long leaseId) {
+    return leaseId >= FIRST_TTL_LEASE
+        && leaseId - FIRST_TTL_LEASE <= (long) MAX_TTL_LEASES + Limits.MAX_LEASES;
   }
 
   private static int seconds(long ms) {
