@@ -61,8 +61,8 @@ final class LeasedKeys {
     long bounded = Math.max(1, Math.min(remaining, Limits.MAX_TTL_MS / 1_000));
     if (seconds.put(LeaseIds.anywhere(lease.getID()), bounded) != null) {
       throw CliException.error(
-          "two leases of the snapshot would get the id %x; revoke one, or omit --keep-leases"
-              .formatted(LeaseIds.anywhere(lease.getID())));
+          "two leases of the snapshot would get the id %s; revoke one, or omit --keep-leases"
+              .formatted(Long.toHexString(LeaseIds.anywhere(lease.getID()))));
     }
     if (seconds.size() > Limits.MAX_LEASES) {
       throw CliException.error(

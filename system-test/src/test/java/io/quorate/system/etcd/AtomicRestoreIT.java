@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -210,7 +211,7 @@ class AtomicRestoreIT {
         for (int i = first; i < first + KEYS_PER_TXN; i++) {
           txn.addSuccessBuilder()
               .getRequestPutBuilder()
-              .setKey(bytes("k/%05d".formatted(i)))
+              .setKey(bytes(String.format(Locale.ROOT, "k/%05d", i)))
               .setValue(bytes(value));
         }
         revision =

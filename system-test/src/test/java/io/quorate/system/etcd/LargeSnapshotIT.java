@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +75,7 @@ class LargeSnapshotIT {
   }
 
   private static byte[] key(int number) {
-    return "/registry/configmaps/default/%08x"
-        .formatted(number * 0x9E3779B1)
+    return String.format(Locale.ROOT, "/registry/configmaps/default/%08x", number * 0x9E3779B1)
         .getBytes(StandardCharsets.UTF_8);
   }
 

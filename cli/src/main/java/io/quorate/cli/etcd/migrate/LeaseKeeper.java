@@ -51,8 +51,8 @@ final class LeaseKeeper {
     for (ByteString key : lease.getKeysList()) {
       if (lease.getTTL() > 0 && prefix.has(key)) {
         throw CliException.conflict(
-            "the lease %x with the key %s is alive in etcd, but has ended in the tenant. Unless clients already use the tenant, don't repoint them: go back with --unfence, and migrate into a new tenant"
-                .formatted(lease.getID(), Prefix.show(key)));
+            "the lease %s with the key %s is alive in etcd, but has ended in the tenant. Unless clients already use the tenant, don't repoint them: go back with --unfence, and migrate into a new tenant"
+                .formatted(Long.toHexString(lease.getID()), Prefix.show(key)));
       }
     }
   }

@@ -20,7 +20,7 @@ class WindowedChangesTest {
   private int passes;
 
   private void change(byte[] key, int valueBytes, long leaseId) {
-    long revision = archive.size() + 1;
+    long revision = archive.size() + 1L;
     archive.add(new KeyVersion(key, new Version(revision, 1, 1, 0, leaseId, new byte[valueBytes])));
   }
 
