@@ -194,8 +194,7 @@ class RevertDialog extends Dialog {
         <div role="status">
           ${revert ? outcome(revert, (position) => this.undo(position)) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}
         </div>
-        ${isUndecided && !revert ? this.skipChoice() : nothing}
-        ${writes > 1 && !revert ? this.onlineChoice() : nothing}
+        ${isUndecided && !revert ? this.skipChoice() : nothing} ${writes > 1 && !revert ? this.onlineChoice() : nothing}
         ${
           plan && body && !revert
             ? asCommands({
