@@ -89,11 +89,9 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
                     .build());
   }
 
-  /** Fails with LEASE_NOT_FOUND for an id that no lease of the only shard can have. */
+  /** Fails with LEASE_NOT_FOUND for an id that no lease can have. */
   private static Future<?> requirePossible(long id) {
-    return id > 0 && LeaseIds.takes(id, 0)
-        ? Future.succeededFuture()
-        : Future.failedFuture(LeaseShards.notFound(id));
+    return id > 0 ? Future.succeededFuture() : Future.failedFuture(LeaseShards.notFound(id));
   }
 
   private Future<?> requireRights(EtcdCall call, long id) {
@@ -104,14 +102,14 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
 
   private Future<HeaderResponse> revoke(EtcdCall call, LeaseRequest request) {
     RequestKey unnamed = RequestKey.of(call.principal(), "");
-    return requireRights(call, request.getID())
-        .compose(
-            may -> store.retried(deadline -> leases.revoke(unnamed, request.getID(), deadline)))
+    long id = LeaseIds.ofEtcd(request.getID());
+    return requireRights(call, id)
+        .compose(may -> store.retried(deadline -> leases.revoke(unnamed, id, deadline)))
         .compose(
             deleted ->
                 deleted < Limits.MAX_DELETE_STEP
                     ? Future.succeededFuture()
-                    : afterWrite(untilEnded(call, request.getID())))
+                    : afterWrite(untilEnded(call, id)))
         .compose(ended -> afterWrite(store.revision(call.tenantId())))
         .map(call::response);
   }
@@ -125,11 +123,12 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
                 : store.after(ENDING_POLL_MS).compose(due -> store.isEnding(call.tenantId(), id)));
   }
 
-  private Future<LeaseResponse> renew(EtcdCall call, long id) {
+  private Future<LeaseResponse> renew(EtcdCall call, long requestedId) {
+    long id = LeaseIds.ofEtcd(requestedId);
     return requireRights(call, id)
         .compose(may -> store.retried(deadline -> leases.keepAlive(call.tenantId(), id, deadline)))
         .recover(Problems.on(ErrorCode.LEASE_NOT_FOUND, Future.succeededFuture(0L)))
-        .compose(ttlMs -> response(call, id, ttlMs / 1_000));
+        .compose(ttlMs -> response(call, requestedId, ttlMs / 1_000));
   }
 
   /** One stream of renewals. They run concurrently, and their responses keep their order. */
@@ -183,12 +182,12 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
     LeaseKey after =
         known == 0 ? LeaseKey.FIRST : new LeaseKey(0, response.getKeys(known - 1).toByteArray());
     int keys = request.getKeys() ? Limits.MAX_LEASE_PAGE : 0;
+    long id = LeaseIds.ofEtcd(request.getID());
     return store
         .read(
             ReadResult.LeaseFound.class,
             call.tenantId(),
-            epoch ->
-                new ReadOperation.Lease(call.tenantId(), 0, epoch, request.getID(), keys, after))
+            epoch -> new ReadOperation.Lease(call.tenantId(), 0, epoch, id, keys, after))
         .map(
             found -> {
               response

@@ -18,6 +18,7 @@ import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RangeQuery;
@@ -67,7 +68,7 @@ record TxnTranslation(Map<RangeRequest, AsyncResult<StepResult.Rows>> past) {
           case CREATE ->
               number(key, Compare.Field.CREATE_REVISION, relation, compare.getCreateRevision());
           case MOD -> number(key, Compare.Field.MOD_REVISION, relation, compare.getModRevision());
-          case LEASE -> number(key, Compare.Field.LEASE, relation, compare.getLease());
+          case LEASE -> number(key, Compare.Field.LEASE, relation, lease(compare));
           case UNRECOGNIZED -> throw unknownComparison();
         };
     return compare.getRangeEnd().isEmpty() ? each : new Compare.OfRange(each, range.end());
@@ -108,19 +109,28 @@ record TxnTranslation(Map<RangeRequest, AsyncResult<StepResult.Rows>> past) {
     return read.succeeded() ? NOTHING : new TxnStep.Fail(Problems.codeOf(read.cause()));
   }
 
+  /** Only a test for equality names a lease. The others compare with a number. */
+  private static long lease(TxnCompare compare) {
+    return switch (compare.getResult()) {
+      case EQUAL, NOT_EQUAL -> LeaseIds.ofEtcd(compare.getLease());
+      default -> compare.getLease();
+    };
+  }
+
   private static TxnStep put(PutRequest put) {
     byte[] key = Messages.key(put.getKey());
+    long lease = LeaseIds.ofEtcd(put.getLease());
     TxnStep write;
-    if (put.getLease() < 0) {
+    if (lease < 0) {
       write = new TxnStep.Fail(ErrorCode.LEASE_NOT_FOUND);
     } else if (put.getIgnoreValue() || put.getIgnoreLease()) {
       write =
           new TxnStep.Update(
               key,
               put.getIgnoreValue() ? null : put.getValue().toByteArray(),
-              put.getIgnoreLease() ? null : Lifetime.ofLease(put.getLease()));
+              put.getIgnoreLease() ? null : Lifetime.ofLease(lease));
     } else {
-      write = new TxnStep.Put(key, put.getValue().toByteArray(), Lifetime.ofLease(put.getLease()));
+      write = new TxnStep.Put(key, put.getValue().toByteArray(), Lifetime.ofLease(lease));
     }
     return put.getPrevKv() ? sequence(new TxnStep.Get(key, false), write) : write;
   }

@@ -25,6 +25,15 @@ public final class LeaseIds {
     return id == 0 ? 1 : id;
   }
 
+  /**
+   * The lease that an id names in a request of etcd's API. etcd issues ids of 63 bits, and a
+   * migration drops the highest. Such a tenant has one shard, so an id of another shard can only be
+   * one that a client has kept from etcd.
+   */
+  public static long ofEtcd(long leaseId) {
+    return takes(leaseId, 0) ? leaseId : anywhere(leaseId);
+  }
+
   /** The id of a shard-scoped lease. */
   public static long ofShard(int shard, long random) {
     return SCOPED | (random & (SCOPED - 1) & ~SHARD_MASK) | shard;

@@ -17,6 +17,8 @@ import io.quorate.etcd.v3.PutRequest;
 import io.quorate.etcd.v3.PutResponse;
 import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.RangeResponse;
+import io.quorate.etcd.v3.RequestOp;
+import io.quorate.etcd.v3.TxnCompare;
 import io.quorate.etcd.v3.TxnRequest;
 import io.quorate.etcd.v3.TxnResponse;
 import io.quorate.proto.certs.CertificateKind;
@@ -231,6 +233,7 @@ final class MigrateIT {
     grant(4, 1_000, "renewed");
     grant(5, 200, "soon");
     grant(beyond, 1_000, "beyond");
+    grant(-9, 1_000, "negative");
     grant(0xc, 1_000, "lock/c");
     grant(0xa, 200, "lock/a");
     grant(0xb, 1_000, "lock/b");
@@ -259,6 +262,33 @@ final class MigrateIT {
             get(moved, "lock/c").getCreateRevision(), get(moved, "lock/b").getCreateRevision());
     revoke(moved, 3);
     assertThat(keys(moved)).contains("event", "short").doesNotContain("revoked");
+    assertOldIdNamesItsLease(beyond, "beyond");
+  }
+
+  private void assertOldIdNamesItsLease(long id, String key) {
+    assertThat(lease(moved, id).getTTL()).isPositive();
+    LeaseResponse renewed =
+        moved.call(
+            "etcdserverpb.Lease/LeaseKeepAlive",
+            LeaseRequest.newBuilder().setID(id).build(),
+            LeaseResponse.getDefaultInstance());
+    assertThat(renewed.getID()).isEqualTo(id);
+    assertThat(renewed.getTTL()).isPositive();
+
+    TxnCompare.Builder isAttached =
+        TxnCompare.newBuilder().setKey(bytes(key)).setTarget(TxnCompare.Target.LEASE).setLease(id);
+    PutRequest.Builder second = PutRequest.newBuilder().setKey(bytes("second")).setLease(id);
+    moved.call(
+        "etcdserverpb.KV/Txn",
+        TxnRequest.newBuilder()
+            .addCompare(isAttached)
+            .addSuccess(RequestOp.newBuilder().setRequestPut(second))
+            .build(),
+        TxnResponse.getDefaultInstance());
+    assertThat(get(moved, "second").getLease()).isEqualTo(get(moved, key).getLease());
+
+    revoke(moved, id);
+    assertThat(keys(moved)).doesNotContain(key, "second");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.etcd.migrate.MigrationState.Phase;
 import io.quorate.cli.output.Units;
 import io.quorate.client.QuorateClient;
+import io.quorate.proto.op.LeaseIds;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -363,7 +364,9 @@ final class Migration implements AutoCloseable {
 
   private void warnOfChangedIds() {
     long changed =
-        leased.granted().keySet().stream().filter(id -> LeaseIndex.idInTenant(id) != id).count();
+        leased.granted().keySet().stream()
+            .filter(id -> LeaseIndex.idInTenant(id) != LeaseIds.ofEtcd(id))
+            .count();
     if (changed > 0) {
       progress.say(
           "warning: the ids of %s are outside Quorate's range, and have changed; their clients must grant new leases"
