@@ -37,7 +37,7 @@ final class RestoreChangesText {
 
   private static String names(String heading, @Nullable List<RevertedKey> keys, long all) {
     if (keys == null) {
-      return "Only the tenant's owners see the names of the keys.\n";
+      return "Only the tenant's owners see the names of the keys. If you are one, add --context.\n";
     }
     StringBuilder lines = new StringBuilder(heading);
     keys.forEach(

@@ -45,7 +45,9 @@ public final class ConnectionOptions {
       names = "--context",
       paramLabel = "NAME",
       description =
-          "The context to use (default: $QUORATE_CONTEXT, or the current one). With this option,"
+          "The context to use (default: $QUORATE_CONTEXT, or the current one). If you are signed in"
+              + " to both the tenant system and one other tenant of the current gateway, commands"
+              + " for operators use the former, and commands for keys the latter. With this option,"
               + " $QUORATE_URL, $QUORATE_CA and $QUORATE_ISSUER_TOKEN_FILE are ignored; so is"
               + " $QUORATE_TOKEN if $QUORATE_URL is set.")
   @Nullable String context;

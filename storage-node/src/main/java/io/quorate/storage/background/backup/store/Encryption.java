@@ -100,7 +100,7 @@ record Encryption(MasterKeySource keys) {
     Optional<MasterKeys> present = keys.keys();
     if (present.isEmpty()) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
-          "can't decrypt %s: it is encrypted under master key %s, and this node has none"
+          "can't decrypt %s: it is encrypted under the key %s, but no key is given; give the cluster's backup key, or its master key if it has none"
               .formatted(name, MasterKeys.keyIdOf(sealed).orElse("")));
     }
     long size = file.size();
