@@ -134,6 +134,11 @@ public final class MasterKeys {
     return keyIdOf(sealed).equals(Optional.of(HexFormat.of().formatHex(sealing)));
   }
 
+  /** The key with an id, from which this package derives other keys. */
+  Optional<SecretKeySpec> key(String keyId) {
+    return Optional.ofNullable(keys.get(keyId));
+  }
+
   private static Cipher cipher(int mode, SecretKeySpec key, String record, byte[] sealed)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
