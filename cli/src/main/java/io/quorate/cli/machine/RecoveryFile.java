@@ -1,11 +1,16 @@
 package io.quorate.cli.machine;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.cli.CliException;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.proto.certs.MachineAuthority;
+import io.quorate.proto.certs.Pem;
+import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.machine.SharedFile;
 import io.quorate.proto.time.Timestamps;
 import java.io.IOException;
@@ -14,7 +19,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that a rebuild needs besides the backup store: the cluster's secrets, its authority and its
@@ -22,7 +29,9 @@ import java.util.TreeMap;
  *
  * @param groups the number of data groups
  * @param gateways where the cluster ran, so that a rebuild can check that it has stopped
+ * @param rootCertificate null, as is the key, in a file without the root's key
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 record RecoveryFile(
     int format,
     String clusterId,
@@ -31,7 +40,9 @@ record RecoveryFile(
     List<String> gateways,
     Map<String, String> settings,
     Map<String, String> files,
-    Map<String, String> environment) {
+    Map<String, String> environment,
+    @Nullable String rootCertificate,
+    @Nullable String rootKey) {
   static final String DEFAULT_NAME = "quorate-recovery.json";
   private static final int FORMAT = 1;
 
@@ -47,32 +58,101 @@ record RecoveryFile(
     return VersionedJson.read(file, FORMAT, RecoveryFile.class, "a recovery file");
   }
 
+  /** The content for a cluster's reply to an export, without the root's key. */
+  static RecoveryFile of(MachineReply export) {
+    SharedConfiguration shared = export.getShared();
+    return new RecoveryFile(
+        FORMAT,
+        export.getClusterId(),
+        Timestamps.of(export.getTimeMs()),
+        export.getDataGroups(),
+        export.getGatewaysList(),
+        shared.getSettingsMap(),
+        shared.getFilesMap(),
+        shared.getEnvironmentMap(),
+        null,
+        null);
+  }
+
+  /** As the other {@code save}, with the root's key that the file already has. */
+  static RecoveryFile save(Path file, boolean replaces, MachineClient client, MachineFiles machine)
+      throws IOException, InterruptedException {
+    return save(file, replaces, Optional.empty(), client, machine);
+  }
+
   /** Fetches the content, writes it, and only then lets the cluster record that. */
-  static void save(Path file, boolean replaces, MachineClient client, MachineFiles machine)
+  static RecoveryFile save(
+      Path file,
+      boolean replaces,
+      Optional<RootAuthority> root,
+      MachineClient client,
+      MachineFiles machine)
       throws IOException, InterruptedException {
     MachineReply reply =
         client.call(MachineClient.request(MachineRequest.Action.EXPORT), machine.authority());
-    SharedConfiguration shared = reply.getShared();
     if (!replaces) {
-      requireWritable(file, shared);
+      requireWritable(file, reply.getShared());
     }
-    PrivateFiles.write(
-        file,
-        VersionedJson.format(
-            new RecoveryFile(
-                FORMAT,
-                reply.getClusterId(),
-                Timestamps.of(reply.getTimeMs()),
-                reply.getDataGroups(),
-                reply.getGatewaysList(),
-                shared.getSettingsMap(),
-                shared.getFilesMap(),
-                shared.getEnvironmentMap())));
-    MachineFiles.sync(file.toAbsolutePath().resolveSibling(""));
+    RecoveryFile written =
+        (root.isPresent() ? of(reply).withRoot(root.get()) : of(reply)).write(file);
     var unused =
         client.call(
             MachineClient.request(MachineRequest.Action.CONFIRM_EXPORT)
                 .setRecoveryFingerprint(reply.getRecoveryFingerprint()));
+    return written;
+  }
+
+  /**
+   * Writes the file atomically and durably. If this content has no root's key, the file keeps its
+   * own, which may be the only copy.
+   *
+   * @return what the file now has
+   */
+  RecoveryFile write(Path file) throws IOException {
+    Optional<RootAuthority> kept = rootKey == null ? rootIn(file) : Optional.empty();
+    RecoveryFile content = kept.isPresent() ? withRoot(kept.get()) : this;
+    PrivateFiles.write(file, VersionedJson.format(content));
+    MachineFiles.sync(file.toAbsolutePath().resolveSibling(""));
+    return content;
+  }
+
+  /** The root of a file that may be missing, or be no recovery file. A damaged root is an error. */
+  static Optional<RootAuthority> rootIn(Path file) throws IOException {
+    return Files.exists(file)
+            && new String(Files.readAllBytes(file), ISO_8859_1).contains("\"root_key\"")
+        ? read(file).root()
+        : Optional.empty();
+  }
+
+  /** The root whose key the file has. The cluster may not trust it yet, or any longer. */
+  Optional<RootAuthority> root() {
+    return rootCertificate == null || rootKey == null
+        ? Optional.empty()
+        : Optional.of(RootAuthority.parse(rootCertificate, rootKey));
+  }
+
+  RecoveryFile withRoot(RootAuthority root) throws IOException {
+    return with(files, Pem.of(List.of(root.certificate())), Pem.of(root.signer().key()));
+  }
+
+  /** Replaces the secrets and the authorities, by the names in {@link SharedFile}. */
+  RecoveryFile withFiles(Map<String, String> next) {
+    return with(next, rootCertificate, rootKey);
+  }
+
+  private RecoveryFile with(
+      Map<String, String> next, @Nullable String certificate, @Nullable String key) {
+    return new RecoveryFile(
+        format,
+        clusterId,
+        savedAt,
+        groups,
+        gateways,
+        settings,
+        next,
+        environment,
+        certificate,
+        key);
   }
 
   /** An existing file may have the only copy of other keys. */

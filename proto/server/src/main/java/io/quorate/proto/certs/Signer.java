@@ -2,6 +2,7 @@ package io.quorate.proto.certs;
 
 import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.secret.RandomBytes;
+import io.quorate.proto.tls.QuorateRoot;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -30,6 +32,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /** Generates keys (ECDSA, P-256) and signs X.509 certificates for them. */
 public final class Signer {
@@ -62,19 +65,64 @@ public final class Signer {
 
   /** Creates a self-signed CA. Its name has a random suffix, to distinguish it from other CAs. */
   public static Signed authority(Duration lifetime) {
-    X500Name name = new X500Name("CN=Quorate authority " + RandomBytes.hex(4) + ",OU=authority");
+    return authority(authorityName(), 0, fromNow(lifetime), null);
+  }
+
+  /** Creates a self-signed CA that signs issuing authorities. */
+  static Signed root(Duration lifetime) {
+    return authority(QuorateRoot.subject(RandomBytes.hex(4)), 1, fromNow(lifetime), null);
+  }
+
+  /** Creates a CA below a root, which it does not outlast. */
+  static Signed issuer(Signed root, Duration lifetime) {
+    Validity wanted = fromNow(lifetime);
+    Instant end = root.certificate().getNotAfter().toInstant();
+    return authority(
+        authorityName(),
+        0,
+        new Validity(wanted.from(), Collections.min(List.of(wanted.until(), end))),
+        root);
+  }
+
+  private static String authorityName() {
+    return "CN=Quorate authority " + RandomBytes.hex(4) + ",OU=authority";
+  }
+
+  private static Signed authority(
+      String subject, int pathLength, Validity validity, @Nullable Signed parent) {
+    X500Name name = new X500Name(subject);
     try {
       KeyPair keys = newKeys();
       JcaX509v3CertificateBuilder builder =
-          builder(name, name, keys.getPublic(), fromNow(lifetime));
+          builder(parent == null ? name : nameOf(parent), name, keys.getPublic(), validity);
       builder
-          .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+          .addExtension(Extension.basicConstraints, true, new BasicConstraints(pathLength))
           .addExtension(
               Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-      return new Signed(sign(builder, keys.getPrivate()), keys.getPrivate());
+      if (parent != null) {
+        builder.addExtension(Extension.authorityKeyIdentifier, false, keyIdOf(parent));
+      }
+      return new Signed(
+          sign(builder, parent == null ? keys.getPrivate() : parent.key()), keys.getPrivate());
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
       throw new IllegalStateException("this JDK can't sign", e);
     }
+  }
+
+  private static X500Name nameOf(Signed authority) {
+    return X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
+  }
+
+  /**
+   * Names only the key. With the serial number, the JDK would reject the certificate once the
+   * authority is issued again.
+   */
+  private static AuthorityKeyIdentifier keyIdOf(Signed authority) throws GeneralSecurityException {
+    return new AuthorityKeyIdentifier(
+        new JcaX509ExtensionUtils()
+            .createAuthorityKeyIdentifier(authority.certificate())
+            .getKeyIdentifierObject()
+            .getOctets());
   }
 
   /**
@@ -102,21 +150,13 @@ public final class Signer {
       List<GeneralName> hosts,
       PublicKey key,
       Validity validity) {
-    X509Certificate issuer = authority.certificate();
     try {
       JcaX509v3CertificateBuilder builder =
-          builder(
-              X500Name.getInstance(issuer.getSubjectX500Principal().getEncoded()),
-              new X500Name(holder.subject(name)),
-              key,
-              validity);
+          builder(nameOf(authority), new X500Name(holder.subject(name)), key, validity);
       builder
           .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
           .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-          .addExtension(
-              Extension.authorityKeyIdentifier,
-              false,
-              new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer))
+          .addExtension(Extension.authorityKeyIdentifier, false, keyIdOf(authority))
           .addExtension(
               Extension.extendedKeyUsage,
               false,
@@ -167,11 +207,9 @@ public final class Signer {
   public static X509Certificate named(Signed authority, String name, Duration lifetime)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     KeyPair keys = newKeys();
-    X500Name issuer =
-        X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
     return sign(
         builder(
-            issuer,
+            nameOf(authority),
             new X500Name(CertificateKind.CLIENT.subject(name)),
             keys.getPublic(),
             fromNow(lifetime)),
