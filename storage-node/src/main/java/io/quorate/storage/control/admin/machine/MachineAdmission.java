@@ -60,7 +60,11 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
         rejoin(result.getMachine()).ifPresent(result::setRejoin);
       }
       case RENEW -> result.setMachine(certified(authenticate("machine.renew").toBuilder()));
-      case EXPORT -> requireNode(authenticate("recovery_file.create"));
+      case EXPORT -> {
+        MachineRecord machine = authenticate("recovery_file.create");
+        requireNode(machine);
+        var unused = withRecoveryFile(machine);
+      }
       case CONFIRM_EXPORT -> {
         requireNode(authenticate(AuditLog.NO_LINE));
         catalog.put(
@@ -137,7 +141,15 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
                         "this machine is not registered, so it gets no certificates: it was removed or replaced. To keep it, run quorate join with a new token"));
     audit(action);
     actAsMachine();
-    return machine;
+    return claimed().getHadRecoveryFile() ? withRecoveryFile(machine) : machine;
+  }
+
+  private MachineRecord withRecoveryFile(MachineRecord machine) {
+    MachineRecord marked = machine.toBuilder().setHadRecoveryFile(true).build();
+    if (!machine.getHadRecoveryFile()) {
+      catalog.put(CatalogKeys.machine(marked.getName()), marked);
+    }
+    return marked;
   }
 
   private static void requireNode(MachineRecord machine) {
@@ -231,7 +243,13 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
             .filter(known -> rejoin(known).filter(job -> !job.getResult().equals("ok")).isPresent())
             .map(MachineRecord::getJoinedAtMs)
             .orElse(catalog.nowMs());
-    result.setMachine(certified(claimed().toBuilder().setJoinedAtMs(joinedAtMs)));
+    // A machine that takes over a name may be the same one, with the same disks.
+    boolean hadRecoveryFile =
+        claimed().getHadRecoveryFile()
+            || ofSameName().filter(MachineRecord::getHadRecoveryFile).isPresent();
+    result.setMachine(
+        certified(
+            claimed().toBuilder().setJoinedAtMs(joinedAtMs).setHadRecoveryFile(hadRecoveryFile)));
     if (!claimed().getNodeAddress().isEmpty()) {
       result.setJoinToken(
           NodeChanges.newToken(CreateJoinTokenRequest.getDefaultInstance(), catalog).getToken());
