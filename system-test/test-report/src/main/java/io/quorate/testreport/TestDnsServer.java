@@ -2,11 +2,15 @@ package io.quorate.testreport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +31,26 @@ public final class TestDnsServer implements AutoCloseable {
 
   private final List<Resource> records = new CopyOnWriteArrayList<>();
   private final DatagramSocket socket;
+  private final ServerSocket tcp = new ServerSocket();
+  private volatile int maxUdpRecords = Integer.MAX_VALUE;
 
+  /** Starts a server that has only UDP. */
   public TestDnsServer() throws IOException {
-    socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-    Thread thread = new Thread(this::serve, "dns");
+    socket = new DatagramSocket(ReservedPort.next(), InetAddress.getLoopbackAddress());
+    start(this::serve);
+  }
+
+  private static void start(Runnable server) {
+    Thread thread = new Thread(server, "dns");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** Cuts UDP answers without marking them, as Consul does, and gives whole ones over TCP. */
+  public void cutUdpAnswers(int maxRecords) throws IOException {
+    maxUdpRecords = maxRecords;
+    tcp.bind(socket.getLocalSocketAddress());
+    start(this::serveTcp);
   }
 
   public String address() {
@@ -47,7 +65,7 @@ public final class TestDnsServer implements AutoCloseable {
 
   public void addService(String name, String target, int port) {
     ByteBuffer data = ByteBuffer.allocate(300).putInt(0).putShort((short) port);
-    for (String label : target.split("\\.", -1)) {
+    for (String label : target.equals(".") ? new String[0] : target.split("\\.", -1)) {
       data.put((byte) label.length()).put(label.getBytes(UTF_8));
     }
     records.add(new Resource(name, SRV, data.put((byte) 0).flip()));
@@ -62,7 +80,7 @@ public final class TestDnsServer implements AutoCloseable {
       while (true) {
         DatagramPacket query = new DatagramPacket(new byte[512], 512);
         socket.receive(query);
-        ByteBuffer reply = reply(query.getData());
+        ByteBuffer reply = reply(query.getData(), maxUdpRecords);
         socket.send(
             new DatagramPacket(
                 reply.array(), reply.arrayOffset(), reply.position(), query.getSocketAddress()));
@@ -74,7 +92,23 @@ public final class TestDnsServer implements AutoCloseable {
     }
   }
 
-  private ByteBuffer reply(byte[] query) {
+  private void serveTcp() {
+    while (!tcp.isClosed()) {
+      try (Socket client = tcp.accept()) {
+        DataInputStream in = new DataInputStream(client.getInputStream());
+        ByteBuffer reply = reply(in.readNBytes(in.readUnsignedShort()), Integer.MAX_VALUE);
+        DataOutputStream out = new DataOutputStream(client.getOutputStream());
+        out.writeShort(reply.position());
+        out.write(reply.array(), reply.arrayOffset(), reply.position());
+      } catch (IOException e) {
+        if (!tcp.isClosed()) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    }
+  }
+
+  private ByteBuffer reply(byte[] query, int maxRecords) {
     List<String> labels = new ArrayList<>();
     int end = HEADER_BYTES;
     for (; query[end] != 0; end += query[end] + 1) {
@@ -83,7 +117,8 @@ public final class TestDnsServer implements AutoCloseable {
     short type = ByteBuffer.wrap(query).getShort(end + 1);
     List<Resource> named =
         records.stream().filter(one -> one.name().equals(String.join(".", labels))).toList();
-    List<Resource> answers = named.stream().filter(one -> one.type() == type).toList();
+    List<Resource> answers =
+        named.stream().filter(one -> one.type() == type).limit(maxRecords).toList();
     ByteBuffer out = ByteBuffer.allocate(4_096);
     out.put(query, 0, 2).putShort((short) (named.isEmpty() ? NO_SUCH_NAME : NO_ERROR));
     out.putShort((short) 1).putShort((short) answers.size()).putInt(0);
@@ -98,5 +133,10 @@ public final class TestDnsServer implements AutoCloseable {
   @Override
   public void close() {
     socket.close();
+    try {
+      tcp.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -30,15 +30,24 @@ record ConsulAgent(URI url, Optional<Path> tokenFile, Optional<Path> ca) {
   private static final int MAX_RESPONSE_BYTES = 4 << 20;
   private static final int MAX_ERROR_BYTES = 200;
 
-  /** Returns the body of a successful response. Must be called on an event loop. */
-  Future<Buffer> get(Vertx vertx, String pathAndQuery) {
+  /**
+   * A successful response.
+   *
+   * @param isFiltered whether Consul says that it has left out what the token can't read
+   */
+  record Response(Buffer body, boolean isFiltered) {}
+
+  /** Must be called on an event loop. */
+  Future<Response> get(Vertx vertx, String pathAndQuery) {
     return vertx
         .executeBlocking(() -> request(pathAndQuery), false)
         .compose(request -> client(vertx).request(request))
         .compose(
             call ->
                 call.send()
-                    .compose(ConsulAgent::body)
+                    .compose(
+                        response ->
+                            body(response).map(body -> new Response(body, isFiltered(response))))
                     .timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .onFailure(error -> call.reset()));
   }
@@ -81,6 +90,10 @@ record ConsulAgent(URI url, Optional<Path> tokenFile, Optional<Path> ca) {
       throw new IOException(file + " can't be read");
     }
     return TextFile.read(file);
+  }
+
+  private static boolean isFiltered(HttpClientResponse response) {
+    return Boolean.parseBoolean(response.getHeader("X-Consul-Results-Filtered-By-ACLs"));
   }
 
   private static Future<Buffer> body(HttpClientResponse response) {

@@ -16,14 +16,50 @@ import java.util.Optional;
 /**
  * The instances of a service in Consul's catalog. Health checks are ignored, because a node becomes
  * ready only after the others have found it.
+ *
+ * @param mustBeCurrent whether an answer of a Consul without a leader is a problem
  */
-record ConsulService(String name, Optional<String> tag, ConsulAgent agent) implements NodeSource {
+record ConsulService(String name, Optional<String> tag, ConsulAgent agent, boolean mustBeCurrent)
+    implements NodeSource {
   static final String PREFIX = "consul+";
 
   @Override
   public Future<List<HostPort>> lookUp(Vertx vertx) {
     String query = tag.map(text -> "?tag=" + URLEncoder.encode(text, UTF_8)).orElse("");
-    return agent.get(vertx, "/v1/catalog/service/" + name + query).map(this::addresses);
+    String path = "/v1/catalog/service/" + name + query;
+    return agent
+        .get(vertx, path)
+        .compose(
+            response -> complete(response, Optional.empty()),
+            error -> lookUpStale(vertx, path + (tag.isEmpty() ? "?stale" : "&stale"), error));
+  }
+
+  /** Any server of Consul replies to this, even one that has not received the catalog yet. */
+  private Future<List<HostPort>> lookUpStale(Vertx vertx, String path, Throwable error) {
+    return agent
+        .get(vertx, path)
+        .transform(
+            stale ->
+                stale.failed() || addresses(stale.result().body()).isEmpty()
+                    ? Future.failedFuture(error)
+                    : complete(
+                        stale.result(),
+                        mustBeCurrent
+                            ? Optional.of("its answer may be stale: " + SourceAnswer.reason(error))
+                            : Optional.empty()));
+  }
+
+  private Future<List<HostPort>> complete(ConsulAgent.Response response, Optional<String> doubt) {
+    List<HostPort> found = addresses(response.body());
+    if (response.isFiltered()) {
+      return Future.failedFuture(
+          new DoubtfulAnswer(
+              "Consul has left out instances; let its ACL token read the service and all its nodes",
+              found));
+    }
+    return doubt.isPresent()
+        ? Future.failedFuture(new DoubtfulAnswer(doubt.get(), found))
+        : Future.succeededFuture(found);
   }
 
   private List<HostPort> addresses(Buffer body) {

@@ -25,13 +25,16 @@ public final class DiscoverySettings {
   /** The sources in a list; none if it is not set. */
   public static List<NodeSource> sources(Settings settings, String key) {
     try {
-      return settings.list(key).stream().map(text -> source(settings, text)).distinct().toList();
+      return settings.list(key).stream()
+          .map(text -> source(settings, key, text))
+          .distinct()
+          .toList();
     } catch (ConfigException e) {
       throw new ConfigException(key + ": " + e.getMessage(), e);
     }
   }
 
-  private static NodeSource source(Settings settings, String text) {
+  private static NodeSource source(Settings settings, String key, String text) {
     if (text.startsWith("_")) {
       return new SrvRecords(text.replaceFirst(":.*", ""), nameServers(settings));
     }
@@ -43,7 +46,12 @@ public final class DiscoverySettings {
     if (text.startsWith(ConsulService.PREFIX)) {
       String name = text.substring(ConsulService.PREFIX.length());
       requireForm(NAME.matcher(name).matches(), text);
-      return new ConsulService(name, optional(settings, "discovery.consul.tag"), agent(settings));
+      // The others need only one running node, but founders must learn of every node with data.
+      return new ConsulService(
+          name,
+          optional(settings, "discovery.consul.tag"),
+          agent(settings),
+          key.startsWith("founders."));
     }
     requireForm(!text.contains("+"), text);
     return new FixedAddress(HostPort.parse(text));

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLException;
 /**
  * The result of a source's last lookup.
  *
- * @param addresses sorted; after a failure, those of the last lookup that succeeded
+ * @param addresses sorted; after a failure, those that it has found, or else the last ones
  */
 public record SourceAnswer(NodeSource source, List<HostPort> addresses, Optional<String> failure) {
   /** A longer answer is a failure: it is that of another service. */
@@ -27,7 +27,10 @@ public record SourceAnswer(NodeSource source, List<HostPort> addresses, Optional
     return Future.succeededFuture(vertx)
         .compose(source::lookUp)
         .map(this::found)
-        .otherwise(error -> failed(reason(error)));
+        .otherwise(
+            error ->
+                (error instanceof DoubtfulAnswer some ? found(some.addresses()) : this)
+                    .failed(reason(error)));
   }
 
   private SourceAnswer found(List<HostPort> found) {

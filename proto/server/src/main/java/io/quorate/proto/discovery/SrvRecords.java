@@ -12,14 +12,14 @@ record SrvRecords(String name, NameServers servers) implements NodeSource {
   @Override
   public Future<List<HostPort>> lookUp(Vertx vertx) {
     return servers
-        .query(vertx, client -> client.resolveSRV(name))
+        .services(vertx, name)
         .compose(
             records -> {
               List<Future<HostPort>> targets =
                   records.stream()
                       // RFC 2782: a target of "." means that the service is not available.
-                      .filter(srv -> srv.port() > 0 && !srv.target().matches("\\.?"))
-                      .map(srv -> new HostPort(srv.target().replaceFirst("\\.$", ""), srv.port()))
+                      .filter(srv -> srv.port() > 0 && !srv.target().isEmpty())
+                      .map(srv -> new HostPort(srv.target(), srv.port()))
                       .limit(SourceAnswer.MAX_ADDRESSES + 1)
                       .map(target -> resolve(vertx, target))
                       .toList();
@@ -36,8 +36,8 @@ record SrvRecords(String name, NameServers servers) implements NodeSource {
       return Future.succeededFuture(target);
     }
     return servers
-        .addresses(vertx, target.host())
-        .map(hosts -> hosts.isEmpty() ? target : new HostPort(hosts.get(0), target.port()))
+        .anyAddress(vertx, target.host())
+        .map(host -> new HostPort(host.orElse(target.host()), target.port()))
         .otherwise(target);
   }
 

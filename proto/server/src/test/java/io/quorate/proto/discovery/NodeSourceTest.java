@@ -25,13 +25,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Sources from a configuration file, against a DNS server and a fake of Consul on loopback. */
 final class NodeSourceTest {
   private static final String SERVICE = "_quorate._tcp.example.test";
+  private static final String ONE_INSTANCE = "[{\"Address\": \"127.0.0.2\", \"ServicePort\": 1}]";
 
   @TempDir Path directory;
   private final Vertx vertx = DiscoveryReport.newVertx();
   private final TestDnsServer dns = new TestDnsServer();
+  private String key = "nodes";
   private volatile int status = 200;
   private volatile String body = "[]";
   private volatile String request = "";
+  private volatile boolean hasLeader = true;
+  private volatile boolean isFiltered;
 
   NodeSourceTest() throws IOException {}
 
@@ -58,10 +62,58 @@ final class NodeSourceTest {
     dns.addService(SERVICE, "n1.test", 7101);
     dns.addService(SERVICE, "localhost", 7102);
     dns.addService(SERVICE, "unavailable.test", 0);
+    dns.addService(SERVICE, ".", 7103);
     dns.addAddress("n1.test", "127.0.0.2");
 
     assertThat(lookUp(fromDns(SERVICE)).addresses())
         .hasToString("[127.0.0.2:7101, localhost:7102]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({SERVICE, "dns+nodes.test:7101"})
+  void anAnswerThatIsCutWithoutAMarkIsCompletedOverTcp(String source) throws IOException {
+    dns.cutUdpAnswers(3);
+    for (int n = 1; n <= 5; n++) {
+      dns.addService(SERVICE, "n" + n + ".test", 7101);
+      dns.addAddress("n" + n + ".test", "127.0.0." + n);
+      dns.addAddress("nodes.test", "127.0.0." + n);
+    }
+
+    assertThat(lookUp(fromDns(source)).addresses())
+        .hasSize(5)
+        .contains(new HostPort("127.0.0.5", 7101));
+  }
+
+  @Test
+  void aFilteredAnswerIsUsedButIsAProblem() throws IOException {
+    body = ONE_INSTANCE;
+    isFiltered = true;
+
+    SourceAnswer answer = lookUp(fromConsul(""));
+
+    assertThat(answer.addresses()).hasToString("[127.0.0.2:1]");
+    assertThat(answer.problem().orElseThrow()).contains("ACL token");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nodes,'',false", "nodes,tag: a,false", "founders.addresses,'',true"})
+  void aStaleAnswerIsAProblemOnlyForFounders(String list, String more, boolean isProblem)
+      throws IOException {
+    key = list;
+    body = ONE_INSTANCE;
+    hasLeader = false;
+
+    SourceAnswer answer = lookUp(fromConsul(more));
+
+    assertThat(answer.addresses()).hasToString("[127.0.0.2:1]");
+    assertThat(answer.problem().isPresent()).isEqualTo(isProblem);
+  }
+
+  @Test
+  void anEmptyStaleAnswerDoesNotHideTheFailure() throws IOException {
+    hasLeader = false;
+
+    assertThat(lookUp(fromConsul("")).problem().orElseThrow()).contains("No cluster leader");
   }
 
   @Test
@@ -150,7 +202,14 @@ final class NodeSourceTest {
             .requestHandler(
                 call -> {
                   request = call.uri() + " " + call.getHeader("X-Consul-Token");
-                  call.response().setStatusCode(status).end(body);
+                  if (isFiltered) {
+                    call.response().putHeader("X-Consul-Results-Filtered-By-ACLs", "true");
+                  }
+                  if (hasLeader || call.params().contains("stale")) {
+                    call.response().setStatusCode(status).end(body);
+                  } else {
+                    call.response().setStatusCode(500).end("No cluster leader");
+                  }
                 })
             .listen(0, "127.0.0.1")
             .await()
@@ -162,12 +221,13 @@ final class NodeSourceTest {
     Path file =
         Files.writeString(
             directory.resolve("config.yaml"),
-            "{nodes: ['%s'], discovery: {%s}}".formatted(source, section));
+            "{nodes: ['%1$s'], founders: {addresses: ['%1$s']}, discovery: {%2$s}}"
+                .formatted(source, section));
     return Settings.read(
         file,
         Map.of(),
-        List.of(Setting.text("nodes[]", "")),
-        settings -> DiscoverySettings.sources(settings, "nodes").get(0));
+        List.of(Setting.text("nodes[]", ""), Setting.text("founders.addresses[]", "")),
+        settings -> DiscoverySettings.sources(settings, key).get(0));
   }
 
   private SourceAnswer lookUp(NodeSource source) {

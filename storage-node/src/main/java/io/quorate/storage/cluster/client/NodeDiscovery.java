@@ -8,24 +8,29 @@ import io.quorate.proto.discovery.SourceAnswer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds out which nodes are at the discovered addresses, while this node has no current catalog. An
  * address that has left the answers is kept while a node replies there, so partial answers add up.
- * Thread-safe; rounds run on one event loop.
+ * A silent one is kept for a while, since it holds a founding back. Thread-safe; rounds run on one
+ * event loop.
  */
 public final class NodeDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
 
   /** Rounds continue for so many ticks with a current catalog, while it gets the new addresses. */
   private static final int LINGER_TICKS = 10;
+
+  /** A silent address is dropped when so many rounds in a row have not listed it. */
+  static final int SILENT_ROUNDS = 30;
 
   private final String clusterName;
   private final Context context;
@@ -35,6 +40,9 @@ public final class NodeDiscovery {
   private volatile DiscoveredNodes current = DiscoveredNodes.NONE;
   private Future<?> round = Future.succeededFuture();
   private int remainingTicks;
+
+  /** For each address of the last round, how many rounds in a row have not listed it. */
+  private Map<HostPort, Integer> unlistedRounds = Map.of();
 
   public NodeDiscovery(
       Vertx vertx,
@@ -88,14 +96,22 @@ public final class NodeDiscovery {
   }
 
   private Future<DiscoveredNodes> probe(List<SourceAnswer> answers) {
-    Stream<HostPort> listed = answers.stream().flatMap(answer -> answer.addresses().stream());
-    Stream<HostPort> kept =
-        current.probed().stream()
-            .filter(one -> one.mayBeOf(clusterName))
-            .map(ProbedAddress::address)
-            .limit(SourceAnswer.MAX_ADDRESSES);
+    Map<HostPort, Integer> next = new LinkedHashMap<>();
+    answers.forEach(answer -> answer.addresses().forEach(address -> next.put(address, 0)));
+    current.probed().stream()
+        .filter(
+            one ->
+                one.mayBeOf(clusterName)
+                    || (one.status().isEmpty() && unlistedRounds(one) < SILENT_ROUNDS))
+        .limit(SourceAnswer.MAX_ADDRESSES)
+        .forEach(one -> next.putIfAbsent(one.address(), unlistedRounds(one) + 1));
+    unlistedRounds = next;
     List<String> problems = answers.stream().flatMap(answer -> answer.problem().stream()).toList();
-    return ProbedAddress.probe(Stream.concat(listed, kept), call)
+    return ProbedAddress.probe(next.keySet().stream(), call)
         .map(probed -> new DiscoveredNodes(clusterName, probed, problems));
+  }
+
+  private int unlistedRounds(ProbedAddress probed) {
+    return unlistedRounds.getOrDefault(probed.address(), 0);
   }
 }
