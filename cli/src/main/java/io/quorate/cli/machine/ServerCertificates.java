@@ -6,12 +6,16 @@ import com.google.protobuf.ByteString;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.certs.PemFiles;
+import io.quorate.internal.v1.MachineProof;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.certs.Pem;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.machine.MachineProofs;
+import io.quorate.proto.tls.ClusterCertificate;
+import io.quorate.proto.tls.ClusterCertificate.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -25,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,13 +41,25 @@ record ServerCertificates(MachineFiles files, Machine machine) {
   private static final String STAGED = ".new";
 
   /** Generates keys, and adds their public halves to a request. */
-  Map<ServerKind, KeyPair> newKeys(MachineRequest.Builder request) {
+  Map<ServerKind, KeyPair> newKeys(MachineRequest.Builder request) throws IOException {
     KeyPair node = Signer.newKeys();
     KeyPair gateway = Signer.newKeys();
     request
         .setNodeKey(ByteString.copyFrom(node.getPublic().getEncoded()))
         .setGatewayKey(ByteString.copyFrom(gateway.getPublic().getEncoded()));
+    proof(ServerKind.NODE, node).ifPresent(request::setNodeProof);
+    proof(ServerKind.GATEWAY, gateway).ifPresent(request::setGatewayProof);
     return Map.of(ServerKind.NODE, node, ServerKind.GATEWAY, gateway);
+  }
+
+  /** Signs a server's key with the saved machine key, which only a trial's files lack. */
+  private Optional<MachineProof> proof(ServerKind server, KeyPair keys) throws IOException {
+    ClusterCertificate subject =
+        new ClusterCertificate(
+            server == ServerKind.NODE ? Kind.NODE : Kind.GATEWAY, machine.name());
+    return MachineState.read(files)
+        .map(MachineState::key)
+        .map(key -> MachineProofs.of(subject, keys.getPublic(), key.publicBytes(), key::sign));
   }
 
   void install(Map<ServerKind, KeyPair> keys, MachineReply reply) throws IOException {
@@ -76,6 +93,7 @@ record ServerCertificates(MachineFiles files, Machine machine) {
             .flatMap(List::stream)
             .toList();
     KeyPair keys = Signer.newKeys();
+    Optional<MachineProof> proof = proof(server, keys);
     install(
         server,
         keys,
@@ -84,7 +102,10 @@ record ServerCertificates(MachineFiles files, Machine machine) {
             machine.name(),
             hosts,
             keys.getPublic(),
-            Signer.Validity.of(Instant.now(), lifetime)));
+            Signer.Validity.of(Instant.now(), lifetime),
+            proof.isEmpty()
+                ? new Extension[0]
+                : new Extension[] {MachineProofs.extension(proof.get())}));
   }
 
   private void install(ServerKind server, KeyPair keys, String chain) throws IOException {
@@ -121,14 +142,16 @@ record ServerCertificates(MachineFiles files, Machine machine) {
   }
 
   /**
-   * Whether a certificate is missing, damaged or not valid yet, or has used a third of its
-   * lifetime.
+   * Whether a certificate is missing, damaged or not valid yet, lacks the machine's key, or has
+   * used a third of its lifetime.
    */
   boolean areDue(Instant now) throws IOException {
+    Optional<ByteString> machineKey =
+        MachineState.read(files).map(state -> state.key().publicBytes());
     for (ServerKind server : machine.servers().keySet()) {
       Optional<X509Certificate> current =
           files.exists(server.key()) ? find(server) : Optional.empty();
-      if (current.isEmpty()) {
+      if (current.isEmpty() || !MachineProofs.machineKey(current.get()).equals(machineKey)) {
         return true;
       }
       Instant from = current.get().getNotBefore().toInstant();

@@ -107,7 +107,9 @@ record SignIn(
         () ->
             start(
                 origin.actor(Principal.SYSTEM_TENANT, creator.getUsername()),
-                StartSessionRequest.newBuilder().setVerifiedHash(creator.getPasswordHash())));
+                StartSessionRequest.newBuilder()
+                    .setVerifiedHash(creator.getPasswordHash())
+                    .setSessionId(creator.getSessionId())));
   }
 
   Future<Session> byRefreshToken(String token, RequestOrigin origin) {
@@ -157,10 +159,10 @@ record SignIn(
   }
 
   private Future<Session> start(Actor user, StartSessionRequest.Builder request) {
-    request
-        .setUsername(user.getSubject())
-        .setLifetimeMs(tokens.lifetimes().sessionMs())
-        .setSessionId(newSessionId());
+    request.setUsername(user.getSubject()).setLifetimeMs(tokens.lifetimes().sessionMs());
+    if (request.getSessionId().isEmpty()) {
+      request.setSessionId(newSessionId());
+    }
     return catalog
         .signIn(user, in(user.getTenant()).setStartSession(request).build())
         .map(started -> Session.of(user.getTenant(), started.getSession()));

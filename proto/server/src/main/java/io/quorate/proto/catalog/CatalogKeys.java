@@ -1,6 +1,8 @@
 package io.quorate.proto.catalog;
 
+import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -33,6 +35,11 @@ public final class CatalogKeys {
   public static final String ISSUERS = VIEW_START + "issuer/";
   public static final String REVOCATIONS = VIEW_START + "revocation/";
   public static final String SIGNING_KEYS = VIEW_START + "signing-key/";
+  public static final String ADMITTED_MACHINES = VIEW_START + "admitted-machine/";
+  public static final String REMOVED_MACHINES = VIEW_START + "removed-machine/";
+
+  /** A further removal evicts the oldest one. */
+  public static final int MAX_REMOVED_MACHINES = 1_000;
 
   public static final String RUNNING_JOBS = VIEW_START + "job/";
 
@@ -92,6 +99,14 @@ public final class CatalogKeys {
 
   public static String machine(String name) {
     return MACHINES + name;
+  }
+
+  public static String admittedMachine(String name) {
+    return ADMITTED_MACHINES + name;
+  }
+
+  public static String removedMachine(ByteString keyDigest) {
+    return REMOVED_MACHINES + HexFormat.of().formatHex(keyDigest.toByteArray());
   }
 
   public static String group(String groupId) {

@@ -2,11 +2,13 @@ package io.quorate.proto.catalog;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Parser;
+import io.quorate.internal.v1.AdmittedMachine;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.RemovedMachine;
 import io.quorate.internal.v1.RemovedTenant;
 import io.quorate.internal.v1.RevocationRecord;
 import io.quorate.internal.v1.RoleRecord;
@@ -95,7 +97,19 @@ public record CatalogList<T>(
               CatalogView.REVOCATIONS_FIELD_NUMBER,
               RevocationRecord.parser(),
               CatalogView.Builder::addRevocations,
-              CatalogView.Builder::removeRevocations));
+              CatalogView.Builder::removeRevocations),
+          new CatalogList<>(
+              CatalogKeys.ADMITTED_MACHINES,
+              CatalogView.ADMITTED_MACHINES_FIELD_NUMBER,
+              AdmittedMachine.parser(),
+              CatalogView.Builder::addAdmittedMachines,
+              CatalogView.Builder::removeAdmittedMachines),
+          new CatalogList<>(
+              CatalogKeys.REMOVED_MACHINES,
+              CatalogView.REMOVED_MACHINES_FIELD_NUMBER,
+              RemovedMachine.parser(),
+              CatalogView.Builder::addRemovedMachines,
+              CatalogView.Builder::removeRemovedMachines));
 
   @SuppressWarnings("unchecked") // The field's records are of the parser's type.
   public List<T> of(CatalogView view) {

@@ -14,6 +14,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /** A certificate authority that certifies the keys of machines' servers. Immutable. */
@@ -62,7 +63,8 @@ public record MachineAuthority(Signer.Signed signer) {
       String name,
       Collection<String> hosts,
       PublicKey key,
-      Signer.Validity validity)
+      Signer.Validity validity,
+      Extension... further)
       throws IOException {
     List<GeneralName> names =
         hosts.stream()
@@ -73,7 +75,9 @@ public record MachineAuthority(Signer.Signed signer) {
                         isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
             .toList();
     return Pem.of(
-        List.of(Signer.certify(signer, kind, name, names, key, validity), signer.certificate()));
+        List.of(
+            Signer.certify(signer, kind, name, names, key, validity, further),
+            signer.certificate()));
   }
 
   private static boolean isAddress(String host) {

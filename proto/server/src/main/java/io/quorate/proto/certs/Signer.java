@@ -149,7 +149,8 @@ public final class Signer {
       String name,
       List<GeneralName> hosts,
       PublicKey key,
-      Validity validity) {
+      Validity validity,
+      Extension... further) {
     try {
       JcaX509v3CertificateBuilder builder =
           builder(nameOf(authority), new X500Name(holder.subject(name)), key, validity);
@@ -171,6 +172,9 @@ public final class Signer {
             Extension.subjectAlternativeName,
             false,
             new GeneralNames(hosts.toArray(GeneralName[]::new)));
+      }
+      for (Extension extension : further) {
+        builder.addExtension(extension);
       }
       return sign(builder, authority.key());
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {

@@ -16,6 +16,7 @@ import io.quorate.storage.control.admin.access.RoleChanges;
 import io.quorate.storage.control.admin.access.SharedCaChanges;
 import io.quorate.storage.control.admin.access.SigningKeyRotation;
 import io.quorate.storage.control.admin.machine.MachineChanges;
+import io.quorate.storage.control.admin.machine.MachineRemoval;
 import io.quorate.storage.control.admin.tenant.BackupSchedules;
 import io.quorate.storage.control.admin.tenant.TenantCreation;
 import io.quorate.storage.control.admin.tenant.TenantLifecycle;
@@ -144,7 +145,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case JOIN -> answer.setNode(NodeChanges.join(change.getJoin(), catalog));
       case UPDATE_NODE -> answer.setNode(NodeChanges.update(change.getUpdateNode(), catalog));
       case REMOVE_NODE ->
-          answer.setNode(NodeChanges.remove(change.getRemoveNode().getNodeId(), catalog));
+          answer.setNode(
+              new MachineRemoval(catalog).removeNode(change.getRemoveNode().getNodeId()));
       case RAISE_FORMAT_LEVEL ->
           FormatLevels.raise(change.getRaiseFormatLevel().getLevel(), catalog);
       case APPLY_TENANT -> answer.setApplied(new TenantReconciliation(change, catalog, this).run());

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MachineChange;
 import io.quorate.internal.v1.MachineChanged;
+import io.quorate.internal.v1.MachineProof;
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
@@ -24,6 +25,7 @@ import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.machine.MachineProofs;
 import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.machine.TcpProbe;
 import io.quorate.proto.rpc.Methods;
@@ -46,6 +48,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.Extension;
 
 /**
  * {@code quorate.internal.v1.Machines}: verifies a machine's signatures, lets the leader of {@code
@@ -143,6 +146,8 @@ public final class MachineService implements Service {
         describe(view)
             .addAllGateways(decided.getGatewaysList())
             .setJoinToken(decided.getJoinToken())
+            .setAdmittedByKey(decided.getAdmittedByKey())
+            .setKeyRemoved(decided.getKeyRemoved())
             .setHasNode(Memberships.nodeIds(view).contains(request.getMachine().getName()));
     switch (request.getAction()) {
       case CHECK ->
@@ -242,7 +247,8 @@ public final class MachineService implements Service {
                 machine.getName(),
                 hosts(machine.getNodeAddress(), machine, List.of()),
                 MachineSignatures.publicKey(request.getNodeKey()),
-                validity));
+                validity,
+                extensions(request.getNodeProof())));
       }
       if (!machine.getGatewayAddress().isEmpty()) {
         reply.setGatewayCertificate(
@@ -251,12 +257,20 @@ public final class MachineService implements Service {
                 machine.getName(),
                 hosts(machine.getGatewayAddress(), machine, config.gatewayHosts()),
                 MachineSignatures.publicKey(request.getGatewayKey()),
-                validity));
+                validity,
+                extensions(request.getGatewayProof())));
       }
       return reply;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** A machine of release 0.7.0 sends no proof. A wrong one shuts out only its sender. */
+  private static Extension[] extensions(MachineProof proof) throws IOException {
+    return proof.getSignature().isEmpty()
+        ? new Extension[0]
+        : new Extension[] {MachineProofs.extension(proof)};
   }
 
   private static List<String> hosts(String address, MachineRecord machine, List<String> common) {

@@ -16,6 +16,7 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MachineChange;
 import io.quorate.internal.v1.MachineGrant;
+import io.quorate.internal.v1.MachineProof;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.MachineRequest.Action;
@@ -23,16 +24,20 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.internal.v1.SignedMachineRequest;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.certs.Pem;
 import io.quorate.proto.certs.Signer;
+import io.quorate.proto.machine.MachineProofs;
 import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.machine.MachineTokens;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.proto.secret.RandomBytes;
+import io.quorate.proto.tls.ClusterCertificate;
+import io.quorate.proto.tls.ClusterCertificate.Kind;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
@@ -92,6 +97,15 @@ final class MachineServiceTest {
           .setPublicKey(key)
           .setNodeAddress(host + ":7101")
           .setGatewayAddress(host + ":8443");
+      request.setNodeProof(proof(Kind.NODE, name)).setGatewayProof(proof(Kind.GATEWAY, name));
+    }
+
+    private MachineProof proof(Kind kind, String name) {
+      return MachineProofs.of(
+          new ClusterCertificate(kind, name),
+          keys.getPublic(),
+          request.getMachine().getPublicKey(),
+          bytes -> MachineSignatures.sign(bytes, keys.getPrivate()));
     }
 
     SignedMachineRequest.Builder signed(Action action) {
@@ -144,6 +158,9 @@ final class MachineServiceTest {
     catalog.put(
         CatalogKeys.CLUSTER,
         ClusterRecord.newBuilder().setFormatLevel(FormatLevel.SUPPORTED.number()).build());
+    catalog.put(
+        CatalogKeys.tenant("system"),
+        TenantRecord.newBuilder().setName("system").setTenantId(1).build());
     putAdmin(ADMIN.toBuilder());
     putNode("h1", "10.0.0.1:7101");
     service =
@@ -163,6 +180,8 @@ final class MachineServiceTest {
     X509Certificate gateway = leaf(reply.getGatewayCertificate());
     gateway.verify(ca.certificate().getPublicKey());
     assertThat(gateway.getPublicKey()).isEqualTo(second.keys.getPublic());
+    assertThat(MachineProofs.machineKey(gateway))
+        .contains(second.request.getMachine().getPublicKey());
     assertThat(gateway.getSubjectAlternativeNames().toString()).contains("10.0.0.2", "kv.example");
     assertThat(leaf(reply.getNodeCertificate()).getSubjectX500Principal().getName())
         .contains("CN=h2", "OU=node");

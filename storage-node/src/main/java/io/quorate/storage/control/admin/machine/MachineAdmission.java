@@ -5,12 +5,14 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.JoinToken;
 import io.quorate.internal.v1.MachineChanged;
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.MachineTokenRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RejoinState;
+import io.quorate.internal.v1.TokenCreator;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -20,6 +22,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.machine.MachineNames;
 import io.quorate.proto.machine.MachineTokens;
+import io.quorate.storage.control.admin.access.JoinSessions;
 import io.quorate.storage.control.admin.topology.NodeChanges;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
 import io.quorate.storage.control.admin.transaction.AuditLog;
@@ -45,6 +48,7 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
     switch (request.getAction()) {
       case CHECK -> {
         var unused = admit();
+        result.setKeyRemoved(keys().isRemoved(claimed().getPublicKey()));
         audit(AuditLog.NO_LINE);
       }
       case JOIN -> {
@@ -58,8 +62,16 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
       case STATUS -> {
         result.setMachine(authenticate(AuditLog.NO_LINE));
         rejoin(result.getMachine()).ifPresent(result::setRejoin);
+        if (request.getShowsKey()) {
+          keys().admit(result.getMachine());
+        }
       }
-      case RENEW -> result.setMachine(certified(authenticate("machine.renew").toBuilder()));
+      case RENEW -> {
+        result.setMachine(certified(authenticate("machine.renew").toBuilder()));
+        if (!hasProofs()) {
+          allowWithoutProofs();
+        }
+      }
       case EXPORT -> {
         MachineRecord machine = authenticate("recovery_file.create");
         requireNode(machine);
@@ -74,6 +86,39 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
                 .build());
       }
       case UNRECOGNIZED -> throw AdminErrors.unknownChange();
+    }
+    result.setAdmittedByKey(keys().isAdmitted(claimed().getName()));
+  }
+
+  private MachineKeys keys() {
+    return new MachineKeys(catalog);
+  }
+
+  private boolean hasProofs() {
+    return request.hasNodeProof() && request.hasGatewayProof();
+  }
+
+  /** A machine of release 0.7.0, or one that has returned to it, gets certificates as then. */
+  private void allowWithoutProofs() {
+    if (keys().isNeededBy(claimed().getName())) {
+      throw conflict(
+          "the servers would reject a certificate that this release requests for %s; upgrade Quorate on this machine"
+              .formatted(claimed().getName()));
+    }
+    keys().withdraw(claimed().getName());
+  }
+
+  /**
+   * Servers that run already keep their certificates for a moment, so their machine confirms later
+   * that they show its key.
+   */
+  private void admitServers(MachineRecord machine, boolean mayRun) {
+    if (!hasProofs()) {
+      allowWithoutProofs();
+    } else if (!mayRun
+        || keys().isAdmitted(machine.getName())
+        || keys().isNeededBy(machine.getName())) {
+      keys().admit(machine);
     }
   }
 
@@ -247,12 +292,37 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
     boolean hadRecoveryFile =
         claimed().getHadRecoveryFile()
             || ofSameName().filter(MachineRecord::getHadRecoveryFile).isPresent();
-    result.setMachine(
-        certified(
-            claimed().toBuilder().setJoinedAtMs(joinedAtMs).setHadRecoveryFile(hadRecoveryFile)));
+    if (keys().isRemoved(claimed().getPublicKey())) {
+      throw conflict(
+          "this machine was removed, and its key is not admitted again; run quorate join of this release with a new token");
+    }
+    Optional<MachineRecord> earlier = registered();
+    if (earlier.isEmpty()) {
+      ofSameName().ifPresent(new MachineRemoval(catalog)::cutOff);
+    }
+    MachineRecord.Builder machine =
+        claimed().toBuilder()
+            .setJoinedAtMs(joinedAtMs)
+            .setHadRecoveryFile(hadRecoveryFile)
+            .clearJoinTokenDigest();
+    recordSession(machine, earlier.orElse(MachineRecord.getDefaultInstance()), result.getCreator());
     if (!claimed().getNodeAddress().isEmpty()) {
-      result.setJoinToken(
-          NodeChanges.newToken(CreateJoinTokenRequest.getDefaultInstance(), catalog).getToken());
+      JoinToken token = NodeChanges.newToken(CreateJoinTokenRequest.getDefaultInstance(), catalog);
+      result.setJoinToken(token.getToken());
+      machine.setJoinTokenDigest(token.getDigest());
+    }
+    result.setMachine(certified(machine));
+    admitServers(result.getMachine(), request.getAdopts() || earlier.isPresent());
+  }
+
+  /** A machine has one session, so that its removal leaves none. */
+  private void recordSession(
+      MachineRecord.Builder machine, MachineRecord earlier, TokenCreator creator) {
+    if (creator.getSessionId().isEmpty()) {
+      machine.setSessionUser(earlier.getSessionUser()).setSessionId(earlier.getSessionId());
+    } else {
+      JoinSessions.end(earlier.getSessionUser(), earlier.getSessionId(), catalog);
+      machine.setSessionUser(creator.getUsername()).setSessionId(creator.getSessionId());
     }
   }
 

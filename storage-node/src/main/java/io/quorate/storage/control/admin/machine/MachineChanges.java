@@ -29,9 +29,10 @@ public final class MachineChanges {
       }
       case REMOVE -> {
         catalog.describe("machine.remove", "machine/" + change.getRemove());
-        String key = CatalogKeys.machine(change.getRemove());
-        result.setMachine(catalog.require(key, MachineRecord.parser(), "machine"));
-        catalog.delete(key);
+        result.setMachine(
+            new MachineRemoval(catalog)
+                .remove(List.of(change.getRemove()), change.getDownNodesList())
+                .get(0));
       }
       case REQUEST ->
           new MachineAdmission(change.getRequest(), change.getCertificateLifetimeMs(), catalog)

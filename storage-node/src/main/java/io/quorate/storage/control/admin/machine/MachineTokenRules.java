@@ -16,19 +16,22 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.machine.MachineTokens;
+import io.quorate.proto.secret.RandomBytes;
 import io.quorate.proto.time.Timestamps;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Creates, revokes and verifies machine tokens. Ended ones are kept for a while, so that errors can
- * say what has happened to them. Pure.
+ * say what has happened to them. Pure, except for the ids of sessions.
  */
 record MachineTokenRules(CatalogTransaction catalog) {
   static final int MAX_TOKENS = 500;
+  private static final int SESSION_ID_BYTES = 8;
   private static final long DEFAULT_TTL_MS = TimeUnit.HOURS.toMillis(1);
   private static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(7);
 
@@ -101,6 +104,14 @@ record MachineTokenRules(CatalogTransaction catalog) {
             .build());
   }
 
+  void revokeUnused(Predicate<MachineTokenRecord> isAffected) {
+    catalog.listWritten(CatalogKeys.MACHINE_TOKENS, MachineTokenRecord.parser()).stream()
+        .filter(token -> token.getUsedBy().isEmpty() && !token.getRevoked())
+        .filter(token -> token.getExpiresAtMs() > catalog.nowMs())
+        .filter(isAffected)
+        .forEach(token -> put(token.toBuilder().setRevoked(true).build()));
+  }
+
   /** Finds a token by its secret, whatever its state. */
   MachineTokenRecord find(ByteString secret) {
     ByteString digest = MachineTokens.digest(secret);
@@ -155,6 +166,7 @@ record MachineTokenRules(CatalogTransaction catalog) {
                 TokenCreator.newBuilder()
                     .setUsername(user.getUsername())
                     .setPasswordHash(user.getPasswordHash())
+                    .setSessionId(RandomBytes.hex(SESSION_ID_BYTES))
                     .build());
   }
 

@@ -70,6 +70,14 @@ public final class NodeChanges {
     return record.toBuilder().setToken(token).build();
   }
 
+  /** Revokes a join token, unless it has been deleted already. */
+  public static void revokeToken(ByteString digest, CatalogTransaction catalog) {
+    String name = name(digest.toByteArray());
+    if (catalog.getBytes(name).isPresent()) {
+      catalog.delete(name);
+    }
+  }
+
   private static boolean isValid(Optional<JoinToken> token, long nowMs) {
     return token.filter(known -> known.getExpiresAtMs() > nowMs).isPresent();
   }
@@ -198,10 +206,6 @@ public final class NodeChanges {
     }
     catalog.claims().require(Claim.node(Use.NODE_REMOVAL, nodeId));
     catalog.delete(CatalogKeys.node(nodeId));
-    if (catalog.getBytes(CatalogKeys.machine(nodeId)).isPresent()) {
-      catalog.detail("machine", "removed");
-      catalog.delete(CatalogKeys.machine(nodeId));
-    }
     return node;
   }
 
