@@ -2,7 +2,10 @@ package io.quorate.cli.certs;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.PrivateFiles;
+import io.quorate.cli.UsageChecks;
+import io.quorate.proto.certs.AuthorityChain;
 import io.quorate.proto.certs.CertificateKind;
+import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.certs.Pem;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.certs.Signer.Signed;
@@ -13,7 +16,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * A certificate authority (CA) in a directory: {@code ca.pem}, {@code ca.key}, and each issued
@@ -57,10 +62,12 @@ public record CertificateAuthority(Path directory) {
     write(Signer.authority(LIFETIME), PemFiles.certificates(certificateFile()));
   }
 
-  /** Removes all CAs but the signing one from the bundle. */
+  /** Removes all CAs from the bundle but the signing one, and the cluster's root above that. */
   public void retire() throws IOException {
-    PrivateFiles.publish(
-        certificateFile(), Pem.of(PemFiles.certificates(certificateFile()).subList(0, 1)));
+    List<X509Certificate> all = PemFiles.certificates(certificateFile());
+    List<X509Certificate> kept = new ArrayList<>(all.subList(0, 1));
+    AuthorityChain.of(all.get(0), all).quorateRoot().ifPresent(kept::add);
+    PrivateFiles.publish(certificateFile(), Pem.of(kept));
   }
 
   private void write(Signed authority, List<X509Certificate> older) throws IOException {
@@ -84,15 +91,19 @@ public record CertificateAuthority(Path directory) {
       List<String> addresses,
       Duration lifetime)
       throws IOException {
-    List<GeneralName> names = new ArrayList<>();
-    hosts.forEach(host -> names.add(new GeneralName(GeneralName.dNSName, host)));
-    addresses.forEach(address -> names.add(new GeneralName(GeneralName.iPAddress, address)));
-    Signed leaf = Signer.leaf(authority(), holder, name, names, lifetime);
-    PrivateFiles.writePair(
-        privateKey(name),
-        Pem.of(leaf.key()),
-        certificate(name),
-        Pem.of(List.of(leaf.certificate())));
+    for (String address : addresses) {
+      UsageChecks.check(IPAddress.isValid(address), "--ip must be an IP address, not " + address);
+    }
+    MachineAuthority authority = authority();
+    List<GeneralName> names =
+        authority.check(holder, name, Stream.concat(hosts.stream(), addresses.stream()).toList());
+    Signed leaf = Signer.leaf(authority.signer(), holder, name, names, lifetime);
+    List<X509Certificate> chain = new ArrayList<>(List.of(leaf.certificate()));
+    if (authority.chain().quorateRoot().isPresent()) {
+      // A client may have only the root, and an earlier issuing authority.
+      chain.add(authority.signer().certificate());
+    }
+    PrivateFiles.writePair(privateKey(name), Pem.of(leaf.key()), certificate(name), Pem.of(chain));
     return certificate(name);
   }
 
@@ -104,12 +115,12 @@ public record CertificateAuthority(Path directory) {
     return directory.resolve(name + ".key");
   }
 
-  private Signed authority() throws IOException {
+  private MachineAuthority authority() throws IOException {
     if (!Files.exists(keyFile())) {
       throw CliException.notFound(
           "there is no certificate authority in " + directory + "; see: quorate certs ca");
     }
-    return new Signed(
-        PemFiles.certificates(certificateFile()).get(0), PemFiles.privateKey(keyFile()));
+    return MachineAuthority.parse(
+        Pem.of(PemFiles.certificates(certificateFile())), Pem.of(PemFiles.privateKey(keyFile())));
   }
 }

@@ -3,15 +3,15 @@ package io.quorate.cli.machine;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.internal.v1.SharedConfiguration;
+import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.certs.Pem;
-import io.quorate.proto.certs.Signer;
+import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.file.TextFile;
 import io.quorate.proto.machine.MachineNames;
 import io.quorate.proto.machine.SharedFile;
 import io.quorate.proto.secret.MasterKeys;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
 /** The options of {@code init} that describe the whole cluster. They override a recovery file. */
 final class ClusterOptions {
   private static final Pattern BUCKET = Pattern.compile("s3://([^/]+)/*(.*?)/*");
-  private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(3_650);
 
   @Option(
       names = "--cluster-name",
@@ -77,13 +76,13 @@ final class ClusterOptions {
   }
 
   /** Generates the secrets of a new cluster. */
-  static SharedConfiguration newSecrets() throws IOException {
-    Signer.Signed signer = Signer.authority(AUTHORITY_LIFETIME);
+  static SharedConfiguration newSecrets(RootAuthority root) throws IOException {
+    MachineAuthority issuer = root.newIssuer();
     SharedConfiguration.Builder shared =
         SharedConfiguration.newBuilder()
             .putSettings("cluster.name", "prod")
-            .putFiles(SharedFile.AUTHORITIES.fileName(), Pem.of(List.of(signer.certificate())))
-            .putFiles(SharedFile.AUTHORITY_KEY.fileName(), Pem.of(signer.key()));
+            .putFiles(SharedFile.AUTHORITIES.fileName(), root.bundle(issuer))
+            .putFiles(SharedFile.AUTHORITY_KEY.fileName(), Pem.of(issuer.signer().key()));
     Stream.of(SharedFile.CLUSTER_SECRET, SharedFile.MASTER_KEY, SharedFile.BACKUP_KEY)
         .forEach(file -> shared.putFiles(file.fileName(), MasterKeys.newKey() + "\n"));
     return shared.build();

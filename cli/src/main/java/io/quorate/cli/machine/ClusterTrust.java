@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.cli.certs.PemFiles;
 import io.quorate.proto.machine.MachineTokens;
 import io.quorate.proto.tls.ClusterCertificate;
+import io.quorate.proto.tls.QuorateRoot;
 import io.quorate.proto.tls.TrustManagers;
 import java.io.IOException;
 import java.net.URI;
@@ -40,6 +41,12 @@ record ClusterTrust(UnaryOperator<List<X509Certificate>> anchors) implements X50
 
   static ClusterTrust of(Path file) throws IOException {
     List<X509Certificate> trusted = PemFiles.certificates(file);
+    return new ClusterTrust(shown -> trusted);
+  }
+
+  /** Trusts what the servers with this file trust, which is not the cluster's root. */
+  static ClusterTrust asServers(Path file) throws IOException {
+    List<X509Certificate> trusted = QuorateRoot.without(PemFiles.certificates(file));
     return new ClusterTrust(shown -> trusted);
   }
 

@@ -7,6 +7,7 @@ import io.quorate.cli.machine.MachineState.Stage;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.SharedConfiguration;
+import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.machine.SharedFile;
 import io.quorate.proto.secret.Passwords;
 import java.io.IOException;
@@ -89,6 +90,24 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
     }
   }
 
+  /** Fails if the authority can't certify this machine's servers. */
+  void checkAuthority(SharedConfiguration shared) {
+    MachineAuthority authority =
+        MachineAuthority.parse(
+            shared.getFilesOrDefault(SharedFile.AUTHORITIES.fileName(), ""),
+            shared.getFilesOrDefault(SharedFile.AUTHORITY_KEY.fileName(), ""));
+    ServerCertificates certificates = new ServerCertificates(files, machine);
+    certificates.check(ServerKind.NODE, authority, List.of());
+    certificates.check(ServerKind.GATEWAY, authority, gatewayHosts(shared));
+  }
+
+  private static List<String> gatewayHosts(SharedConfiguration shared) {
+    return Stream.of(shared.getSettingsOrDefault("authority.gateway_hosts", "").split(",", -1))
+        .map(String::strip)
+        .filter(host -> !host.isEmpty())
+        .toList();
+  }
+
   void finish(MachineState state) throws IOException {
     state.at(Stage.DONE).save(files);
     Files.delete(files.path(UNFINISHED));
@@ -109,13 +128,9 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
     ServerCertificates certificates = new ServerCertificates(files, machine);
     certificates.completeReplacements();
     if (!files.hasData() || certificates.areDue(Instant.now())) {
-      List<String> gatewayHosts =
-          Stream.of(shared.getSettingsOrDefault("authority.gateway_hosts", "").split(",", -1))
-              .map(String::strip)
-              .filter(host -> !host.isEmpty())
-              .toList();
       certificates.issue(ServerKind.NODE, files.authority(), List.of(), FIRST_LIFETIME);
-      certificates.issue(ServerKind.GATEWAY, files.authority(), gatewayHosts, FIRST_LIFETIME);
+      certificates.issue(
+          ServerKind.GATEWAY, files.authority(), gatewayHosts(shared), FIRST_LIFETIME);
     }
     configs.writeMembers(shared, zone, List.of());
   }

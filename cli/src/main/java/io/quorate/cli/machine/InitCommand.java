@@ -23,6 +23,7 @@ import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.machine.MachineTokens;
@@ -168,12 +169,17 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
             options.describe(EnumSet.allOf(ServerKind.class), List.of()),
             options.zone);
     MachineState state = first.check(origin(), earlier);
-    SharedConfiguration shared = configuration(first, rebuild);
+    NewRoot newRoot = new NewRoot(files, recoveryFile());
+    RootAuthority root = newRoot.choose();
+    SharedConfiguration shared = configuration(first, rebuild, root);
     Optional<RestoreCluster> restore =
         Preflight.hasStore(shared)
             ? new StoreCheck(shell, files, first.machine()).run(state, shared, rebuild)
             : Optional.empty();
     shell.say("Writing the keys and the configuration...");
+    if (rebuild == null && cluster.authority == null && !files.hasData()) {
+      newRoot.save(root, shared);
+    }
     first.writeFiles(state, shared);
     state = first.start(state, shared);
     String user =
@@ -197,20 +203,30 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       backUp(admin);
     }
     shell.say("Saving the recovery file...");
-    RecoveryFile.save(recoveryFile(), false, MachineClient.of(files, state), files);
+    RecoveryFile.save(
+            recoveryFile(),
+            false,
+            rebuild == null ? newRoot.saved() : rebuild.file().root(),
+            MachineClient.of(files, state),
+            files)
+        .missingRoot(files)
+        .ifPresent(shell::say);
+    newRoot.finish();
     summarize(files, first.machine(), user, Preflight.hasStore(shared));
     printJoins(admin);
     first.finish(state);
   }
 
-  private SharedConfiguration configuration(FirstMachine first, @Nullable Rebuild rebuild)
+  private SharedConfiguration configuration(
+      FirstMachine first, @Nullable Rebuild rebuild, RootAuthority root)
       throws IOException, InterruptedException {
     Optional<SharedConfiguration> unfinished = first.unfinished();
     SharedConfiguration shared =
         cluster.applyTo(
             unfinished.orElse(
-                rebuild == null ? ClusterOptions.newSecrets() : rebuild.file().shared()),
+                rebuild == null ? ClusterOptions.newSecrets(root) : rebuild.file().shared()),
             shell);
+    first.checkAuthority(shared);
     RecoveryFile.requireWritable(recoveryFile(), shared);
     if (rebuild != null) {
       UsageChecks.check(

@@ -78,7 +78,8 @@ final class MachineClient {
       throws InterruptedException {
     ByteString bytes =
         request
-            .setMachine(state.machine().toRecord().setPublicKey(state.key().publicBytes()))
+            .mergeMachine(
+                state.machine().toRecord().setPublicKey(state.key().publicBytes()).build())
             .setTimeMs(System.currentTimeMillis())
             .build()
             .toByteString();

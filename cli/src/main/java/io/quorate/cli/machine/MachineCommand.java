@@ -17,11 +17,13 @@ import io.quorate.client.admin.MachineRequests.ListMachines;
 import io.quorate.client.admin.MachineRequests.RemoveMachine;
 import io.quorate.client.admin.MachineRequests.RevokeMachineToken;
 import io.quorate.client.admin.MachineTokenInfo;
+import io.quorate.proto.certs.RootAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -164,11 +166,19 @@ public final class MachineCommand extends CommandGroup {
   @Command(
       name = "recovery-file",
       header = "Save the file with which quorate init --recover rebuilds the cluster.",
-      description = "Run it as root on a machine with a node.",
-      footer = "  quorate machine recovery-file quorate-recovery.json")
+      description = {
+        "Run it as root on a machine with a node. The cluster does not have its root's key, so the",
+        "command takes that key from --root-from, or keeps the one that FILE has."
+      },
+      footer = "  quorate machine recovery-file new.json --root-from quorate-recovery.json")
   void recoveryFile(
       @Parameters(paramLabel = "FILE", description = "The file to write (mode 0600).") Path file,
-      @Option(names = "--force", description = "Replace a file that has other keys.") boolean force)
+      @Option(names = "--force", description = "Replace a file that has other keys.") boolean force,
+      @Option(
+              names = "--root-from",
+              paramLabel = "EARLIER",
+              description = "An earlier recovery file, with the root's key.")
+          @Nullable Path earlier)
       throws IOException, InterruptedException {
     UsageChecks.check(
         !Shell.isStream(file) && (Files.isRegularFile(file) || !Files.exists(file)),
@@ -178,7 +188,16 @@ public final class MachineCommand extends CommandGroup {
       if (!state.machine().has(ServerKind.NODE)) {
         throw CliException.conflict("run this command on a machine with a storage node");
       }
-      RecoveryFile.save(file, force, MachineClient.of(files, state), files);
+      Optional<RootAuthority> root =
+          earlier == null ? Optional.empty() : RecoveryFile.read(earlier).root();
+      if (earlier != null && (root.isEmpty() || !files.trusts(root.get()))) {
+        throw CliException.conflict(
+            earlier
+                + " lacks the key of this cluster's root; give the file that quorate init or the last change of the root has saved, or leave out --root-from");
+      }
+      RecoveryFile.save(file, force, root, MachineClient.of(files, state), files)
+          .missingRoot(files)
+          .ifPresent(shell::say);
     }
     shell.say(RecoveryFile.advice(file));
   }

@@ -4,7 +4,9 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.FileLocks;
 import io.quorate.cli.PrivateFiles;
+import io.quorate.cli.certs.PemFiles;
 import io.quorate.proto.certs.MachineAuthority;
+import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.file.TextFile;
 import io.quorate.proto.machine.SharedFile;
 import java.io.IOException;
@@ -130,6 +132,11 @@ final class MachineFiles implements AutoCloseable {
   MachineAuthority authority() throws IOException {
     return MachineAuthority.parse(
         read(SharedFile.AUTHORITIES.fileName()), read(SharedFile.AUTHORITY_KEY.fileName()));
+  }
+
+  /** Whether this machine's {@code ca.pem} has a root. */
+  boolean trusts(RootAuthority candidate) throws IOException {
+    return PemFiles.certificates(authorities()).contains(candidate.certificate());
   }
 
   /** Writes a file that the servers can read, through the directory's group. */

@@ -16,6 +16,7 @@ import io.quorate.proto.time.Timestamps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -93,6 +94,12 @@ record RecoveryFile(
     if (!replaces) {
       requireWritable(file, reply.getShared());
     }
+    Optional<X509Certificate> other = rootIn(file).map(RootAuthority::certificate);
+    if (root.isPresent() && other.isPresent() && !other.get().equals(root.get().certificate())) {
+      throw CliException.conflict(
+          file
+              + " has the key of another root; move it away, or choose another name for the recovery file");
+    }
     RecoveryFile written =
         (root.isPresent() ? of(reply).withRoot(root.get()) : of(reply)).write(file);
     var unused =
@@ -155,13 +162,31 @@ record RecoveryFile(
         key);
   }
 
+  /** Whether {@code init} has saved it before the cluster existed. */
+  boolean isProvisional() {
+    return clusterId.isEmpty();
+  }
+
+  /** The warning for a file without the key of the cluster's root, if the cluster has a root. */
+  Optional<String> missingRoot(MachineFiles machine) throws IOException {
+    Optional<RootAuthority> root = root();
+    return authority().chain().quorateRoot().isEmpty()
+            || (root.isPresent() && machine.trusts(root.get()))
+        ? Optional.empty()
+        : Optional.of(
+            "warning: this recovery file lacks the key of the cluster's root, so keep the earlier one too, or run: quorate machine recovery-file FILE --root-from EARLIER."
+                + " Without that key, replacing the secrets needs --new-root, and a new ca.pem on all clients.");
+  }
+
   /** An existing file may have the only copy of other keys. */
   static void requireWritable(Path file, SharedConfiguration next) throws IOException {
     if (!Files.isWritable(file.toAbsolutePath().resolveSibling(""))) {
       throw CliException.error(
           "can't write the recovery file " + file + "; choose an existing directory");
     }
-    if (Files.exists(file) && !SharedFile.hasKeysOf(next, read(file).shared())) {
+    if (Files.exists(file)
+        && !read(file).isProvisional()
+        && !SharedFile.hasKeysOf(next, read(file).shared())) {
       throw CliException.conflict(
           file
               + " exists, and has other keys; move it away, or choose another name for the recovery file");

@@ -4,6 +4,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.certs.CertificateRow;
+import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.proto.certs.MachineAuthority;
@@ -30,6 +31,9 @@ import picocli.CommandLine.Option;
 final class RenewCommand extends ShellCommand implements Callable<Integer> {
   /** Long enough to start the cluster, which then decides about the next renewal. */
   private static final Duration OFFLINE_LIFETIME = Duration.ofDays(1);
+
+  /** Makes the next renewal report that the root's key has been on this machine. */
+  private static final String USED_RECOVERY_FILE = "recovery-file.used";
 
   @Option(names = "--force", description = "Renew them now.")
   boolean force;
@@ -60,10 +64,7 @@ final class RenewCommand extends ShellCommand implements Callable<Integer> {
       } else {
         MachineClient client = MachineClient.of(files, state);
         MachineReply cluster =
-            renews
-                ? certificates.fetch(
-                    client, MachineClient.request(MachineRequest.Action.RENEW), null)
-                : client.status();
+            renews ? certificates.fetch(client, renewal(files), null) : client.status();
         state.knowing(cluster).save(files);
         new ServerConfigs(files, state.machine()).updateSeeds(cluster.getNodesList());
       }
@@ -77,12 +78,21 @@ final class RenewCommand extends ShellCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
+  private static MachineRequest.Builder renewal(MachineFiles files) {
+    return MachineClient.request(MachineRequest.Action.RENEW)
+        .setMachine(
+            MachineRecord.newBuilder().setHadRecoveryFile(files.exists(USED_RECOVERY_FILE)));
+  }
+
   private void issue(MachineFiles files, ServerCertificates certificates) throws IOException {
     UsageChecks.check(
         recoveryFile != null || files.exists(SharedFile.AUTHORITY_KEY.fileName()),
         "this machine does not have the authority's key; renew it without --offline when another gateway serves, or give --recovery-file");
     MachineAuthority authority =
         recoveryFile == null ? files.authority() : RecoveryFile.read(recoveryFile).authority();
+    if (recoveryFile != null) {
+      files.writePrivate(USED_RECOVERY_FILE, "");
+    }
     for (ServerKind server : certificates.machine().servers().keySet()) {
       certificates.issue(
           server,

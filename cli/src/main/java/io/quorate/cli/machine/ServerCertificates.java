@@ -81,17 +81,25 @@ record ServerCertificates(MachineFiles files, Machine machine) {
     return reply;
   }
 
+  /** Fails if clients would reject the certificate that {@link #issue} makes. */
+  void check(ServerKind server, MachineAuthority authority, List<String> furtherHosts) {
+    var unused = authority.check(server.kind, machine.name(), hosts(server, furtherHosts));
+  }
+
+  private List<String> hosts(ServerKind server, List<String> furtherHosts) {
+    return Stream.of(
+            List.of(HostPort.parse(machine.at(server).advertised()).host()),
+            machine.hosts(),
+            furtherHosts)
+        .flatMap(List::stream)
+        .toList();
+  }
+
   /** Issues a certificate without the cluster. */
   void issue(
       ServerKind server, MachineAuthority authority, List<String> furtherHosts, Duration lifetime)
       throws IOException {
-    List<String> hosts =
-        Stream.of(
-                List.of(HostPort.parse(machine.at(server).advertised()).host()),
-                machine.hosts(),
-                furtherHosts)
-            .flatMap(List::stream)
-            .toList();
+    List<String> hosts = hosts(server, furtherHosts);
     KeyPair keys = Signer.newKeys();
     Optional<MachineProof> proof = proof(server, keys);
     install(
@@ -110,7 +118,7 @@ record ServerCertificates(MachineFiles files, Machine machine) {
 
   private void install(ServerKind server, KeyPair keys, String chain) throws IOException {
     try {
-      ClusterTrust.of(files.authorities())
+      ClusterTrust.asServers(files.authorities())
           .checkServerTrusted(
               Pem.certificates(chain.getBytes(UTF_8)).toArray(X509Certificate[]::new), "UNKNOWN");
     } catch (CertificateException e) {

@@ -16,6 +16,7 @@ import io.quorate.proto.backup.StoreSummary;
 import io.quorate.proto.certs.CertificateKind;
 import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.certs.Pem;
+import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.machine.SharedFile;
 import java.io.IOException;
@@ -56,6 +57,8 @@ final class MachineFilesTest {
   private final Shell shell =
       new Shell(Map.of(), InputStream.nullInputStream(), System.out, System.err, "");
 
+  private final RootAuthority authority = RootAuthority.create();
+
   @TempDir Path root;
   @AutoClose private MachineFiles files;
   private SharedConfiguration shared;
@@ -66,7 +69,7 @@ final class MachineFilesTest {
   void setUp() throws Exception {
     Files.createDirectories(root.resolve("etc/quorate"));
     files = MachineFiles.open(root);
-    shared = ClusterOptions.newSecrets();
+    shared = ClusterOptions.newSecrets(authority);
     configs = new ServerConfigs(files, MACHINE);
     configs.writeSecrets(shared);
     certificates = new ServerCertificates(files, MACHINE);

@@ -11,6 +11,7 @@ import io.vertx.core.net.TrustOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The certificates of a gateway while it runs: one for its clients and one for storage nodes; they
@@ -24,9 +25,28 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
    * @throws ConfigException when they can't be used
    */
   static Certificates open(Vertx vertx, GatewayConfig.Tls config) {
-    return new Certificates(
-        config.edge().map(files -> LiveCredentials.ofSection(vertx, "tls", files)),
-        config.upstream().map(files -> LiveCredentials.ofSection(vertx, "upstream_tls", files)));
+    Certificates all =
+        new Certificates(
+            config.edge().map(files -> LiveCredentials.ofSection(vertx, "tls", files)),
+            config
+                .upstream()
+                .map(files -> LiveCredentials.ofSection(vertx, "upstream_tls", files)));
+    all.edge.ifPresent(edge -> all.upstream.ifPresent(edge::rejectWith));
+    return all;
+  }
+
+  /** Throws a {@link ConfigException} if the files have changed, and would not be loaded. */
+  void requireLoadable() {
+    upstream.ifPresent(credentials -> credentials.requireLoadable("upstream_tls"));
+    edge.ifPresent(credentials -> credentials.requireLoadable("tls"));
+  }
+
+  /** Why the files' current content is not in use; empty if it is. */
+  String refusal() {
+    return all().values().stream()
+        .flatMap(credentials -> Stream.ofNullable(credentials.state().refusal()))
+        .findFirst()
+        .orElse("");
   }
 
   /** All certificates, by purpose. */

@@ -71,6 +71,7 @@ public final class Gateway {
     this.operatorRoutes = operatorRoutes;
     this.certificates = Certificates.open(vertx, config.tls());
     certificates.all().forEach(modules.metrics()::certificate);
+    live.beforeReload(next -> certificates.requireLoadable());
     CatalogAge age = new CatalogAge(config.maxCatalogAgeMs(), System::nanoTime);
     modules.metrics().catalogAge(age::ms);
     this.catalog =

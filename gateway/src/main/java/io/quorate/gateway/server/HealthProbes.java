@@ -66,6 +66,11 @@ final class HealthProbes {
         && !leaving;
   }
 
+  /** Why new TLS files are not in use; empty if there are none. */
+  String certificateRefusal() {
+    return certificates.refusal();
+  }
+
   boolean handles(String path) {
     return path.equals("/livez") || path.equals("/readyz");
   }
@@ -98,6 +103,9 @@ final class HealthProbes {
           .forEach(
               (use, credentials) ->
                   line(text, use + "_certificate", credentials.state().refusal() == null));
+      if (showsAddresses && !certificateRefusal().isEmpty()) {
+        text.append("[-] new TLS files failed: ").append(certificateRefusal()).append('\n');
+      }
     }
     if (isVerbose || !ready) {
       catalog

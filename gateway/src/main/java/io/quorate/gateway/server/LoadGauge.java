@@ -23,6 +23,7 @@ record LoadGauge(
         .setMaxConnections(limits.maxConnections())
         .setWatches(metrics.openWatches())
         .setMaxWatches(maxWatches)
+        .setCertificateRefusal(health.certificateRefusal())
         .build();
   }
 }

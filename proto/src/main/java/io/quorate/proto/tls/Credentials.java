@@ -54,16 +54,36 @@ record Credentials(
         certificate, keys, files.ca().map(file -> trust(file.toString(), contents.ca())));
   }
 
+  /** These credentials as a server uses them, which does not trust a {@link QuorateRoot}. */
+  Credentials ofServer(TlsFiles files) {
+    if (trust.isEmpty()) {
+      return this;
+    }
+    List<X509Certificate> issuers = QuorateRoot.without(List.of(trust.get().getAcceptedIssuers()));
+    if (issuers.isEmpty()) {
+      throw new TlsFileException(
+          files.ca().orElseThrow() + " has only the cluster's root; add the issuing authority");
+    }
+    try {
+      return new Credentials(certificate, keys, Optional.of(TrustManagers.of(issuers)));
+    } catch (GeneralSecurityException | IOException e) {
+      throw new TlsFileException(files.ca().orElseThrow() + " can't be loaded", e);
+    }
+  }
+
+  X509Certificate[] chain() {
+    return keys.getCertificateChain(anyAlias(keys));
+  }
+
   /** The certificate that expires first, of the chain and its authority. */
   X509Certificate firstToExpire() {
     return ChainExpiry.first(
-        List.of(keys.getCertificateChain(anyAlias(keys))),
+        List.of(chain()),
         trust.map(trusted -> List.of(trusted.getAcceptedIssuers())).orElse(List.of()));
   }
 
   boolean chainSuitsBoringSsl() {
-    return Arrays.stream(keys.getCertificateChain(anyAlias(keys)))
-        .allMatch(TlsProviderChoice::suitsBoringSsl);
+    return Arrays.stream(chain()).allMatch(TlsProviderChoice::suitsBoringSsl);
   }
 
   boolean authoritiesSuitBoringSsl() {

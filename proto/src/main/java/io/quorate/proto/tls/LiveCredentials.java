@@ -11,7 +11,9 @@ import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TCPSSLOptions;
 import io.vertx.core.net.TrustOptions;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Files are replaced one at a time, and a half-written key must not break handshakes. So new
  * content is used only once two consecutive checks have read the same, and only if it is valid.
- * Otherwise the old content stays in use, and {@link #state} says why.
+ * Otherwise the old content stays in use, and {@link #state} says why. A server also keeps it if
+ * the new one would {@linkplain ServerStanding lock the server out}.
  *
  * <p>Thread-safe; files are read on worker threads.
  */
@@ -39,6 +42,7 @@ public final class LiveCredentials {
   private static final Logger log = LoggerFactory.getLogger(LiveCredentials.class);
 
   private static final long LOOK_MS = 1_000;
+  private static final Duration RETRY = Duration.ofSeconds(10);
   private static final long HANDSHAKE_SECONDS = 10;
 
   private static final Set<String> PROTOCOLS = new LinkedHashSet<>(List.of("TLSv1.3", "TLSv1.2"));
@@ -100,11 +104,21 @@ public final class LiveCredentials {
   private PemContents inUse;
   private PemContents seen;
 
-  /** When to try to load {@link #seen}; {@code Instant.MAX} once it was rejected. */
+  /** Of the credentials in use; null in a client. */
+  private @Nullable ServerStanding standing;
+
+  private @Nullable LiveCredentials sameFiles;
+
+  /** When to try to load {@link #seen}; later once it was rejected. */
   private Instant loadAt = Instant.MAX;
 
-  private LiveCredentials(
-      Vertx vertx, TlsFiles files, PemContents contents, Credentials credentials) {
+  private LiveCredentials(Vertx vertx, TlsFiles files, boolean isServer) {
+    PemContents contents = PemContents.read(files);
+    Credentials credentials = Credentials.of(vertx, files, contents, Instant.now());
+    if (isServer) {
+      credentials = credentials.ofServer(files);
+      this.standing = ServerStanding.of(credentials, Instant.now());
+    }
     this.vertx = vertx;
     this.files = files;
     this.keys = new LiveKeyManager(credentials.keys());
@@ -125,7 +139,7 @@ public final class LiveCredentials {
    */
   public static LiveCredentials ofSection(Vertx vertx, String section, TlsFiles files) {
     try {
-      LiveCredentials live = open(vertx, files);
+      LiveCredentials live = readAsServer(vertx, files).watched();
       live.hasBoringSsl = TlsProviderChoice.loadBoringSsl();
       return live;
     } catch (TlsFileException e) {
@@ -139,21 +153,79 @@ public final class LiveCredentials {
    * @throws TlsFileException if they are unreadable or invalid
    */
   public static LiveCredentials open(Vertx vertx, TlsFiles files) {
-    LiveCredentials live = read(vertx, files);
+    return read(vertx, files).watched();
+  }
+
+  private LiveCredentials watched() {
     vertx.setPeriodic(
         LOOK_MS,
         timer ->
             vertx
-                .executeBlocking(() -> live.look(Instant.now()), false)
+                .executeBlocking(() -> look(Instant.now()), false)
                 .onFailure(e -> log.error("looking at {} failed", files, e)));
-    return live;
+    return this;
   }
 
   /** Loads the files once, without periodic checks. */
   static LiveCredentials read(Vertx vertx, TlsFiles files) {
+    return new LiveCredentials(vertx, files, false);
+  }
+
+  static LiveCredentials readAsServer(Vertx vertx, TlsFiles files) {
+    return new LiveCredentials(vertx, files, true);
+  }
+
+  /**
+   * If other credentials have the same certificate's file, these reject what those reject. A
+   * gateway's port for clients has no authorities with which it could check a certificate.
+   */
+  public synchronized void rejectWith(LiveCredentials other) {
+    if (other.files.certificate().equals(files.certificate())) {
+      sameFiles = other;
+    }
+  }
+
+  /**
+   * Checks the files' current content, for a reload of the configuration. Blocks.
+   *
+   * @throws ConfigException if it would not be loaded
+   */
+  public void requireLoadable(String section) {
+    try {
+      checkFiles(Instant.now());
+    } catch (TlsFileException e) {
+      throw new ConfigException(section + ": " + e.getMessage(), e);
+    }
+  }
+
+  private synchronized void checkFiles(Instant now) {
     PemContents contents = PemContents.read(files);
-    return new LiveCredentials(
-        vertx, files, contents, Credentials.of(vertx, files, contents, Instant.now()));
+    if (!contents.equals(inUse)) {
+      Credentials credentials = parse(contents, now);
+      if (!now.isBefore(validFrom(credentials))) {
+        requireStanding(credentials, now);
+      }
+    }
+  }
+
+  private Credentials parse(PemContents contents, Instant now) {
+    Credentials credentials = Credentials.of(vertx, files, contents, now);
+    return standing == null ? credentials : credentials.ofServer(files);
+  }
+
+  private void requireStanding(Credentials next, Instant now) {
+    if (standing != null) {
+      standing.requireKeptBy(ServerStanding.of(next, now), files);
+    }
+    if (sameFiles != null) {
+      sameFiles.checkFiles(now);
+    }
+  }
+
+  private static Instant validFrom(Credentials credentials) {
+    return Collections.max(
+        List.of(
+            stateOf(credentials).issuedAt(), credentials.certificate().getNotBefore().toInstant()));
   }
 
   public State state() {
@@ -242,20 +314,25 @@ public final class LiveCredentials {
   private boolean replace(PemContents next, Instant now) {
     Credentials credentials;
     try {
-      credentials = Credentials.of(vertx, files, next, now);
+      credentials = parse(next, now);
+      Instant validFrom = validFrom(credentials);
+      if (now.isBefore(validFrom)) {
+        reject(
+            files.certificate()
+                + " is not valid before "
+                + validFrom
+                + "; it will be loaded at that time",
+            validFrom);
+        return false;
+      }
+      requireStanding(credentials, now);
     } catch (TlsFileException e) {
-      reject(String.valueOf(e.getMessage()), Instant.MAX);
+      // The verdict can change with the time, and with the files of the other credentials.
+      reject(String.valueOf(e.getMessage()), now.plus(RETRY));
       return false;
     }
-    Instant validFrom = stateOf(credentials).issuedAt();
-    if (now.isBefore(validFrom)) {
-      reject(
-          files.certificate()
-              + " is not valid before "
-              + validFrom
-              + "; it will be loaded at that time",
-          validFrom);
-      return false;
+    if (standing != null) {
+      standing = ServerStanding.of(credentials, now);
     }
     keys.replace(credentials.keys());
     chainSuits = credentials.chainSuitsBoringSsl();
@@ -273,7 +350,9 @@ public final class LiveCredentials {
   }
 
   private void reject(String reason, Instant retryAt) {
-    log.error("the old certificate stays in use until {}: {}", state.expiresAt(), reason);
+    if (!reason.equals(state.refusal())) {
+      log.error("the old certificate stays in use until {}: {}", state.expiresAt(), reason);
+    }
     state = new State(state.issuedAt(), state.expiresAt(), reason, state.authority());
     loadAt = retryAt;
   }

@@ -1,6 +1,7 @@
 package io.quorate.proto.tls;
 
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -22,5 +23,10 @@ public final class QuorateRoot {
   public static boolean is(X509Certificate certificate) {
     return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())
         && SUBJECT.matcher(certificate.getSubjectX500Principal().getName()).matches();
+  }
+
+  /** The authorities of a bundle that a server trusts. */
+  public static List<X509Certificate> without(List<X509Certificate> bundle) {
+    return bundle.stream().filter(certificate -> !is(certificate)).toList();
   }
 }

@@ -137,6 +137,43 @@ class LiveCredentialsTest {
     assertThat(credentials.rejectedServers()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "one-n1, two-ca, would reject this server's own certificate",
+    "two-n1, one-ca, would reject this server's own certificate",
+    "chain-leaf, chain-ca, is not a certificate of this server"
+  })
+  void aServerKeepsItsFilesIfNewOnesWouldLockItOut(String leaf, String ca, String reason)
+      throws Exception {
+    LiveCredentials credentials = LiveCredentials.readAsServer(vertx, files());
+    LiveCredentials edge =
+        LiveCredentials.readAsServer(
+            vertx, new TlsFiles(file("certificate"), file("key"), Optional.empty()));
+    edge.rejectWith(credentials);
+    HttpClientAgent peer = client(credentialsOf("one-n1", "one-ca"), new HttpClientOptions());
+    int port = serve(credentials);
+
+    install(leaf, ca);
+
+    assertThatThrownBy(() -> credentials.requireLoadable("tls")).hasMessageContaining(reason);
+    for (LiveCredentials each : List.of(credentials, credentials, edge, edge)) {
+      assertThat(each.look(Instant.now())).isFalse();
+    }
+    assertThat(credentials.state().refusal()).contains(reason);
+    assertThat(get(peer, port)).startsWith("HTTP_2");
+  }
+
+  @Test
+  void aServerWhoseOwnAuthorityOnlyItsPeersTrustLoadsNewFiles() throws Exception {
+    install("one-n1", "two-ca");
+    LiveCredentials credentials = LiveCredentials.readAsServer(vertx, files());
+
+    install("two-n1", "one-ca");
+    credentials.look(Instant.now());
+
+    assertThat(credentials.look(Instant.now())).isTrue();
+  }
+
   @Test
   void changedFilesAreUsedByServersAndClientsThatRun() throws Exception {
     LiveCredentials credentials = open();

@@ -88,6 +88,8 @@ final class ProcessWiring {
                 .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
                 .setEventLoopPoolSize(config.node().eventLoops()));
     this.tls = config.tls().map(files -> LiveCredentials.ofSection(vertx, "tls", files));
+    tls.ifPresent(own -> live.beforeReload(next -> own.requireLoadable("tls")));
+    live.beforeReload(authority::checkReload);
   }
 
   /** Empty until the first catalog, which is published a moment before its id is recorded. */

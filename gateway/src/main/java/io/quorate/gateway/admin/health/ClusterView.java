@@ -181,6 +181,7 @@ public record ClusterView(
     findings.addAll(AgreementAssessment.assess(observation));
     findings.addAll(LossAssessment.assess(observation.catalog()));
     findings.addAll(GatewayAssessment.findings(gateways));
+    findings.addAll(GatewayAssessment.refusedFiles(observation, groups));
     return findings.worstFirst();
   }
 

@@ -48,14 +48,36 @@ final class GatewayAssessment {
 
   private GatewayAssessment() {}
 
+  private static Optional<NodeStatus> leader(
+      ClusterObservation observation, List<GroupInfo> groups) {
+    return groups.stream()
+        .filter(group -> group.groupId().equals(CatalogKeys.GROUP))
+        .findFirst()
+        .map(GroupInfo::leader)
+        .flatMap(observation::statusOf);
+  }
+
+  /** The gateways that have kept their old certificates and authorities. */
+  static List<Finding> refusedFiles(ClusterObservation observation, List<GroupInfo> groups) {
+    return leader(observation, groups).stream()
+        .flatMap(leader -> leader.getGateways().getGatewaysList().stream())
+        .filter(
+            gateway ->
+                !gateway.hasSilentMs() && !gateway.getLoad().getCertificateRefusal().isEmpty())
+        .map(
+            gateway ->
+                new Finding(
+                    FindingCollector.WARNING,
+                    "certificate_refused",
+                    gateway.getName(),
+                    "the gateway %s can't use its new TLS files: %s"
+                        .formatted(gateway.getName(), gateway.getLoad().getCertificateRefusal()),
+                    "Replace them before the gateway restarts; they are reloaded within seconds."))
+        .toList();
+  }
+
   static GatewayList list(ClusterObservation observation, List<GroupInfo> groups) {
-    NodeStatus leader =
-        groups.stream()
-            .filter(group -> group.groupId().equals(CatalogKeys.GROUP))
-            .findFirst()
-            .map(GroupInfo::leader)
-            .flatMap(observation::statusOf)
-            .orElse(null);
+    NodeStatus leader = leader(observation, groups).orElse(null);
     if (leader == null) {
       return unknown("The gateways are unknown, because no leader of meta replies.");
     }

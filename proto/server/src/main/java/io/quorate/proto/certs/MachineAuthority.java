@@ -3,7 +3,6 @@ package io.quorate.proto.certs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.netty.util.NetUtil;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.machine.MachineTokens;
@@ -12,15 +11,23 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /** A certificate authority that certifies the keys of machines' servers. Immutable. */
-public record MachineAuthority(Signer.Signed signer) {
+public record MachineAuthority(Signer.Signed signer, AuthorityChain chain) {
+  /** An authority without those above it. */
+  public MachineAuthority(Signer.Signed signer) {
+    this(signer, new AuthorityChain(List.of(signer.certificate())));
+  }
+
   /**
-   * Finds the certificate of a key in a bundle. During a rotation, it need not be the first one.
+   * Finds the certificate of a key in a bundle. During a rotation, it need not be the first one. Of
+   * an authority that was issued again, the certificate that lasts longest counts.
    *
    * @throws ConfigException if the two are not an authority
    */
@@ -32,11 +39,15 @@ public record MachineAuthority(Signer.Signed signer) {
                   () ->
                       new ConfigException(
                           "the authority's key is not in PEM form, or has a passphrase"));
-      for (X509Certificate certificate : Pem.certificates(bundle.getBytes(UTF_8))) {
-        if (certificate.getBasicConstraints() >= 0
-            && MachineSignatures.isPair(certificate.getPublicKey(), key)) {
-          return new MachineAuthority(new Signer.Signed(certificate, key));
-        }
+      List<X509Certificate> all = Pem.certificates(bundle.getBytes(UTF_8));
+      Optional<X509Certificate> own =
+          all.stream()
+              .filter(certificate -> certificate.getBasicConstraints() >= 0)
+              .filter(certificate -> MachineSignatures.isPair(certificate.getPublicKey(), key))
+              .max(AuthorityChain.BY_EXPIRY);
+      if (own.isPresent()) {
+        return new MachineAuthority(
+            new Signer.Signed(own.get(), key), AuthorityChain.of(own.get(), all));
       }
     } catch (IOException
         | CertificateException
@@ -57,6 +68,7 @@ public record MachineAuthority(Signer.Signed signer) {
    *
    * @param hosts DNS names and IP addresses
    * @return both in PEM form
+   * @throws ConfigException if {@link #check} does
    */
   public String issue(
       CertificateKind kind,
@@ -66,22 +78,23 @@ public record MachineAuthority(Signer.Signed signer) {
       Signer.Validity validity,
       Extension... further)
       throws IOException {
-    List<GeneralName> names =
-        hosts.stream()
-            .distinct()
-            .map(
-                host ->
-                    new GeneralName(
-                        isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
-            .toList();
+    List<GeneralName> names = check(kind, name, hosts);
     return Pem.of(
         List.of(
             Signer.certify(signer, kind, name, names, key, validity, further),
             signer.certificate()));
   }
 
-  private static boolean isAddress(String host) {
-    return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+  /**
+   * Checks that all clients would accept a certificate that is issued now.
+   *
+   * @return its alternative names
+   * @throws ConfigException with the reason and the remedy
+   */
+  public List<GeneralName> check(CertificateKind kind, String name, Collection<String> hosts) {
+    chain.requireUsable(kind, Instant.now());
+    // Only nodes see a client's certificate, and they trust its authority directly.
+    return kind.isServer() ? new PermittedNames(chain).of(kind, name, hosts) : List.of();
   }
 
   @Override

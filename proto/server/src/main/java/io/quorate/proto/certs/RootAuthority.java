@@ -42,7 +42,9 @@ public record RootAuthority(Signer.Signed signer) {
 
   /** Creates an issuing authority, which expires with this root at the latest. */
   public MachineAuthority newIssuer() {
-    return new MachineAuthority(Signer.issuer(signer, ISSUER_LIFETIME));
+    Signer.Signed issuer = Signer.issuer(signer, ISSUER_LIFETIME);
+    return new MachineAuthority(
+        issuer, new AuthorityChain(List.of(issuer.certificate(), certificate())));
   }
 
   /** The text of a {@code ca.pem} with one issuing authority and this root. */

@@ -39,6 +39,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,6 +66,8 @@ public final class MachineService implements Service {
   private static final int MAX_NAMED_NODES = 16;
   private static final int THREADS = 2;
   private static final int MAX_QUEUED = 64;
+  private static final Set<Action> ISSUING =
+      Set.of(Action.CHECK, Action.JOIN, Action.REGISTER_FIRST, Action.RENEW);
 
   private final NodeAuthority authority;
   private final Supplier<CatalogView> views;
@@ -130,18 +133,8 @@ public final class MachineService implements Service {
     CatalogView view = views.get();
     FormatLevel.OPERATIONS.require(view, "registering machines");
     MachineRequest request = verified(signed, signer);
-    MachineChanged decided =
-        decide(
-            CatalogChange.newBuilder()
-                .setActor(
-                    Actor.newBuilder()
-                        .setAddress(signed.getClientAddress())
-                        .setRequestId(signed.getRequestId()))
-                .setMachine(
-                    MachineChange.newBuilder()
-                        .setRequest(request)
-                        .setCertificateLifetimeMs(config.lifetimeMs()))
-                .build());
+    requireIssuable(signed, request, signer);
+    MachineChanged decided = decide(change(signed, request));
     MachineReply.Builder reply =
         describe(view)
             .addAllGateways(decided.getGatewaysList())
@@ -168,6 +161,54 @@ public final class MachineService implements Service {
       case CONFIRM_EXPORT, UNRECOGNIZED -> {}
     }
     return reply.setTimeMs(nowMs.getAsLong()).build();
+  }
+
+  private CatalogChange change(SignedMachineRequest signed, MachineRequest request) {
+    return CatalogChange.newBuilder()
+        .setActor(
+            Actor.newBuilder()
+                .setAddress(signed.getClientAddress())
+                .setRequestId(signed.getRequestId()))
+        .setMachine(
+            MachineChange.newBuilder()
+                .setRequest(request)
+                .setCertificateLifetimeMs(authority.config().lifetimeMs()))
+        .build();
+  }
+
+  /**
+   * Fails before a token is used or a renewal is recorded. Only a caller that the catalog knows
+   * gets the reason, so it first decides the request's counterpart that changes nothing.
+   */
+  private void requireIssuable(
+      SignedMachineRequest signed, MachineRequest request, MachineAuthority signer) {
+    Action action = request.getAction();
+    if (!ISSUING.contains(action)) {
+      return;
+    }
+    MachineRecord machine = request.getMachine();
+    try {
+      if (!machine.getNodeAddress().isEmpty()) {
+        var unused =
+            signer.check(
+                CertificateKind.NODE,
+                machine.getName(),
+                hosts(machine.getNodeAddress(), machine, List.of()));
+      }
+      if (!machine.getGatewayAddress().isEmpty()) {
+        var unused =
+            signer.check(
+                CertificateKind.GATEWAY,
+                machine.getName(),
+                hosts(machine.getGatewayAddress(), machine, authority.config().gatewayHosts()));
+      }
+    } catch (IllegalArgumentException e) {
+      if (action != Action.REGISTER_FIRST) {
+        Action harmless = request.getTokenSecret().isEmpty() ? Action.STATUS : Action.CHECK;
+        var unused = decide(change(signed, request.toBuilder().setAction(harmless).build()));
+      }
+      throw ErrorCode.CONFLICT.error("no certificate was issued: " + e.getMessage(), e);
+    }
   }
 
   private MachineRequest verified(SignedMachineRequest signed, MachineAuthority signer) {

@@ -17,6 +17,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MachineChange;
 import io.quorate.internal.v1.MachineGrant;
 import io.quorate.internal.v1.MachineProof;
+import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.MachineRequest.Action;
@@ -28,7 +29,9 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.certs.AuthorityChain;
 import io.quorate.proto.certs.Pem;
+import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.machine.MachineProofs;
 import io.quorate.proto.machine.MachineSignatures;
@@ -51,6 +54,7 @@ import java.security.KeyPair;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -351,6 +355,68 @@ final class MachineServiceTest {
 
     Files.writeString(directory.resolve("ca.key"), Pem.of(Signer.newKeys().getPrivate()));
     assertThat(finding()).contains("authority_unusable");
+  }
+
+  @Test
+  void aRecoveryFileThatTrustsARetiredAuthorityIsOutOfDate() throws IOException {
+    X509Certificate old = Signer.authority(Duration.ofDays(1)).certificate();
+    Files.writeString(directory.resolve("ca.pem"), Pem.of(List.of(ca.certificate(), old)));
+    first.request.setRecoveryFingerprint(
+        first.sendAsAuthority(Action.EXPORT).getRecoveryFingerprint());
+    first.send(Action.CONFIRM_EXPORT);
+    assertThat(finding()).isEmpty();
+
+    Files.writeString(directory.resolve("ca.pem"), Pem.of(List.of(ca.certificate())));
+
+    assertThat(finding()).contains("recovery_file_outdated");
+  }
+
+  @Test
+  void theCatalogRemembersWhichMachinesHadARecoveryFile() {
+    second.join(token(BOTH));
+    first.sendAsAuthority(Action.EXPORT);
+    first.send(Action.RENEW);
+    assertThat(hadRecoveryFile("h1")).isTrue();
+    assertThat(hadRecoveryFile("h2")).isFalse();
+
+    second.request.getMachineBuilder().setHadRecoveryFile(true);
+    second.send(Action.RENEW);
+
+    assertThat(hadRecoveryFile("h2")).isTrue();
+  }
+
+  private boolean hadRecoveryFile(String name) {
+    return new CatalogTransaction(catalog, nowMs)
+        .get(CatalogKeys.machine(name), MachineRecord.parser())
+        .orElseThrow()
+        .getHadRecoveryFile();
+  }
+
+  @Test
+  void anExpiredAuthorityUsesNoTokenAndTellsNoStranger() throws IOException {
+    ByteString secret = token(BOTH);
+    Signer.Signed expired = Signer.authority(Duration.ofMinutes(-1));
+    Files.writeString(directory.resolve("ca.pem"), Pem.of(List.of(expired.certificate())));
+    Files.writeString(directory.resolve("ca.key"), Pem.of(expired.key()));
+
+    assertThatThrownBy(() -> second.send(Action.RENEW)).hasMessageContaining("not registered");
+    assertThatThrownBy(() -> first.send(Action.RENEW)).hasMessageContaining("has expired");
+    assertThatThrownBy(() -> second.join(secret)).hasMessageContaining("has expired");
+    assertThat(finding()).contains("authority_unusable");
+
+    Files.writeString(directory.resolve("ca.pem"), Pem.of(List.of(ca.certificate())));
+    Files.writeString(directory.resolve("ca.key"), Pem.of(ca.key()));
+    assertThat(new Applicant("h3", "10.0.0.3").join(secret).getNodeCertificate()).isNotEmpty();
+  }
+
+  @Test
+  void healthWarnsAYearBeforeTheAuthorityExpires() {
+    AuthorityChain chain = RootAuthority.create().newIssuer().chain();
+    Instant end = chain.firstToExpire().getNotAfter().toInstant();
+
+    assertThat(NodeAuthority.endsSoon(chain, end.minus(Duration.ofDays(366)))).isEmpty();
+    assertThat(NodeAuthority.endsSoon(chain, end.minus(Duration.ofDays(364))).map(Finding::getCode))
+        .contains("authority_ends_soon");
   }
 
   @Test
