@@ -173,7 +173,11 @@ public final class NodeAuthority {
                       saved.isEmpty()
                           ? "No recovery file of this cluster was saved."
                           : "The recovery file is out of date: a key, the authority, the gateways' names or the backup store has changed.",
-                      "On a machine with a node, run quorate machine recovery-file FILE, and keep that file elsewhere."))
+                      "On a machine with a node, run quorate machine recovery-file FILE"
+                          + (current().chain().quorateRoot().isPresent()
+                              ? " --root-from EARLIER-FILE"
+                              : "")
+                          + ", and keep that file elsewhere."))
           .or(
               () ->
                   led.isPresent() ? endsSoon(current().chain(), Instant.now()) : Optional.empty());
@@ -201,6 +205,6 @@ public final class NodeAuthority {
                 .formatted(first.getSubjectX500Principal().getName(), end),
             QuorateRoot.is(first)
                 ? "Run quorate cluster rotate-secrets --new-root, and give the clients the new ca.pem."
-                : "Run quorate cluster rotate-secrets. For an intermediate of your own, see \"Replace the authority\" in docs/operating/ACCESS.md."));
+                : "Run quorate cluster rotate-secrets. For an intermediate of your own, see \"Automatic renewals\" in docs/operating/ACCESS.md."));
   }
 }
