@@ -98,6 +98,11 @@ record Context(
         name, url, ca, tenant, username, null, null, null, file.toAbsolutePath().toString());
   }
 
+  Context withUrl(String next) {
+    return new Context(
+        name, next, ca, tenant, username, accessToken, refreshToken, expiresAt, issuerTokenFile);
+  }
+
   Context withoutTokens() {
     return signedOut(name, url, ca, tenant, username);
   }

@@ -30,6 +30,22 @@ public record SavedSessions(Shell shell, String url, Path authorities) {
     return connect(new ContextTokens(file, context, shell::say));
   }
 
+  /** Gives this gateway's contexts its new URL. They keep their names, which scripts may use. */
+  public void moveTo(String next) {
+    ContextFile file = new ContextFile(shell.configDirectory());
+    // An update needs a home directory that can be written, which a systemd unit may not have.
+    if (file.read().all().stream().anyMatch(context -> url.equals(context.url()))) {
+      Contexts unused =
+          file.update(
+              contexts ->
+                  new Contexts(
+                      contexts.current(),
+                      contexts.all().stream()
+                          .map(one -> url.equals(one.url()) ? one.withUrl(next) : one)
+                          .toList()));
+    }
+  }
+
   private QuorateClient connect(TokenStore tokens) {
     return ConnectionOptions.build(url, authorities.toString(), tokens, TIMEOUT);
   }

@@ -111,6 +111,9 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
         "--adopt keeps the cluster's settings, so it takes only --authority and --recovery-file");
     try (MachineFiles files = MachineFiles.open()) {
       Optional<MachineState> earlier = MachineState.read(files);
+      if (earlier.isPresent() && !earlier.get().isWritingFiles()) {
+        CloneCheck.requireUnmoved(files, earlier.get());
+      }
       if (options.adopts) {
         new Adoption(shell, files).registerFirst(options, cluster.authority, recoveryFile());
       } else if (earlier.filter(state -> state.hasReached(Stage.DONE)).isPresent()) {

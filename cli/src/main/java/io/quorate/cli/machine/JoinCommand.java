@@ -72,6 +72,9 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
     String tokenId = MachineTokens.id(MachineTokens.digest(token.getSecret()));
     try (MachineFiles files = MachineFiles.open()) {
       Optional<MachineState> earlier = MachineState.read(files);
+      if (earlier.isPresent() && !earlier.get().isWritingFiles()) {
+        requireSameMachine(files, earlier.get());
+      }
       if (earlier
           .filter(state -> state.hasReached(Stage.DONE) && state.tokenId().equals(tokenId))
           .isPresent()) {
@@ -100,6 +103,21 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
               : shell.readText(tokenFile).strip().replaceFirst("^quorate join ", ""));
     } catch (QuorateException e) {
       throw new CliException(ExitCode.USAGE, e.detail(), e);
+    }
+  }
+
+  /** A machine that has its configuration keeps its name and its address. */
+  private void requireSameMachine(MachineFiles files, MachineState state)
+      throws IOException, InterruptedException {
+    CloneCheck.requireUnmoved(files, state);
+    Machine machine = state.machine();
+    if ((options.name != null && !options.name.equals(machine.name()))
+        || (options.address != null
+            && machine.servers().keySet().stream()
+                .noneMatch(server -> Hosts.areSame(machine.host(server), options.address)))) {
+      throw CliException.conflict(
+          "this machine is set up as %s at %s, which differs from --name or --address, and nothing was changed. To change its address, run: quorate machine move. To let it join as another machine, %s"
+              .formatted(machine.name(), machine.host(), MachineFiles.START_OVER));
     }
   }
 

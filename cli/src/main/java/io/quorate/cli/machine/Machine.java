@@ -49,6 +49,15 @@ record Machine(String name, List<String> hosts, Map<ServerKind, Addresses> serve
     return Objects.requireNonNull(servers.get(server));
   }
 
+  String host(ServerKind server) {
+    return Hosts.of(at(server).advertised());
+  }
+
+  /** That of its node, if it has one. */
+  String host() {
+    return host(has(ServerKind.NODE) ? ServerKind.NODE : ServerKind.GATEWAY);
+  }
+
   String url() {
     return "https://" + at(ServerKind.GATEWAY).advertised();
   }

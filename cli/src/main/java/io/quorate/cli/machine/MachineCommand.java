@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate machine}: the machines that {@code init} and {@code join} have set up. */
 @Command(
     name = "machine",
-    header = "Add and list machines, renew their certificates, and save the recovery file.",
-    subcommands = RenewCommand.class,
+    header = "Add, list and move machines, renew their certificates, and save the recovery file.",
+    subcommands = {MoveCommand.class, RenewCommand.class},
     footer = {"  quorate machine token", "  quorate machine list"})
 public final class MachineCommand extends CommandGroup {
   private enum MachineRole {

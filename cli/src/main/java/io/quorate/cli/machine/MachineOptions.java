@@ -5,11 +5,13 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.machine.MachineNames;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +28,8 @@ import picocli.CommandLine.Option;
 
 /** The options that describe this machine, for {@code init} and {@code join}. */
 final class MachineOptions {
+  static final int NODE_PORT = 7101;
+
   /** Bridges of containers and virtual machines, which other machines don't reach. */
   private static final Pattern LOCAL_INTERFACE =
       Pattern.compile("(docker|br-|virbr|lxcbr|lxdbr|podman|cni|veth).*");
@@ -71,7 +75,7 @@ final class MachineOptions {
       names = "--node-port",
       paramLabel = "PORT",
       description = "The node's port (default: 7101).")
-  int nodePort = 7101;
+  int nodePort = NODE_PORT;
 
   @Option(
       names = "--node-metrics-port",
@@ -92,22 +96,10 @@ final class MachineOptions {
    */
   Machine describe(Set<ServerKind> servers, List<String> gateways) throws IOException {
     String host = address == null ? ownAddress(gateways) : address;
-    Stream.concat(Stream.of(host), hosts.stream())
-        .forEach(
-            text ->
-                UsageChecks.check(
-                    MachineNames.isHost(text) && !HostPort.isWildcard(text),
-                    "\"" + text + "\" is not a machine's DNS name or IP address"));
+    Stream.concat(Stream.of(host), hosts.stream()).forEach(MachineOptions::requireHost);
     Stream.of(port, metricsPort, nodePort, nodeMetricsPort)
         .forEach(number -> UsageChecks.check("a port", number, 1_024, 65_535));
-    // A name may resolve to loopback here, and a translated address is on no interface.
-    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
-    String bound =
-        literal != null
-                && (literal.isLoopbackAddress()
-                    || NetworkInterface.getByInetAddress(literal) != null)
-            ? host
-            : "0.0.0.0";
+    String bound = Hosts.bound(host);
     Map<ServerKind, Machine.Addresses> addresses = new EnumMap<>(ServerKind.class);
     for (ServerKind server : servers) {
       int main = server == ServerKind.NODE ? nodePort : port;
@@ -120,6 +112,12 @@ final class MachineOptions {
                   .toString()));
     }
     return new Machine(name(), hosts, addresses);
+  }
+
+  static void requireHost(String text) {
+    UsageChecks.check(
+        MachineNames.isHost(text) && !HostPort.isWildcard(text),
+        "\"" + text + "\" is not a machine's DNS name or IP address");
   }
 
   String name() throws IOException {
@@ -145,14 +143,32 @@ final class MachineOptions {
         return routed.get();
       }
     }
-    List<String> found = new ArrayList<>();
-    for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
-      if (link.isUp() && !link.isLoopback() && !LOCAL_INTERFACE.matcher(link.getName()).matches()) {
-        link.inetAddresses()
-            .filter(own -> own instanceof Inet4Address && !own.isLinkLocalAddress())
-            .forEach(own -> found.add(own.getHostAddress()));
-      }
+    return onlyAddress(
+        NetworkInterface.networkInterfaces()
+            .filter(MachineOptions::isReachable)
+            .flatMap(NetworkInterface::inetAddresses)
+            .toList());
+  }
+
+  private static boolean isReachable(NetworkInterface link) {
+    try {
+      return link.isUp()
+          && !link.isLoopback()
+          && !LOCAL_INTERFACE.matcher(link.getName()).matches();
+    } catch (SocketException e) {
+      throw new UncheckedIOException(e);
     }
+  }
+
+  /** IPv6 counts only on a machine without IPv4. */
+  static String onlyAddress(List<InetAddress> all) {
+    List<InetAddress> routed = all.stream().filter(own -> !own.isLinkLocalAddress()).toList();
+    boolean hasIpv4 = routed.stream().anyMatch(Inet4Address.class::isInstance);
+    List<String> found =
+        routed.stream()
+            .filter(own -> !hasIpv4 || own instanceof Inet4Address)
+            .map(NetUtil::toAddressString)
+            .toList();
     UsageChecks.check(
         found.size() == 1,
         "give the --address at which the other machines reach this one"

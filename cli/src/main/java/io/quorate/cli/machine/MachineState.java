@@ -89,6 +89,10 @@ record MachineState(
     return new MachineState(format, origin, next, machine, key, tokenId, clusterId, gateways);
   }
 
+  MachineState movedTo(Machine moved, List<String> known) {
+    return new MachineState(format, origin, stage, moved, key, tokenId, clusterId, known);
+  }
+
   MachineState knowing(MachineReply cluster) {
     return new MachineState(
         format,

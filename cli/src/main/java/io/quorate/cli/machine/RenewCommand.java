@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
     header = "Renew this machine's certificates, if a third of their lifetime has passed.",
     description = {
       "A systemd timer runs this command each hour. It also updates the nodes' addresses in the",
-      "configuration. The servers load new certificates without a restart."
+      "configuration. The servers load new certificates without a restart. If you have changed this",
+      "machine's address in the configuration, it first does what quorate machine move does."
     },
     footer = {"  quorate machine renew --force", "  quorate machine renew --offline"})
 final class RenewCommand extends ShellCommand implements Callable<Integer> {
@@ -55,7 +56,7 @@ final class RenewCommand extends ShellCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(isOffline || recoveryFile == null, "--recovery-file needs --offline");
     try (MachineFiles files = MachineFiles.open()) {
-      MachineState state = MachineState.require(files);
+      MachineState state = MachineMove.complete(shell, files, MachineState.require(files));
       ServerCertificates certificates = new ServerCertificates(files, state.machine());
       certificates.completeReplacements();
       boolean renews = isOffline || force || certificates.areDue(Instant.now());

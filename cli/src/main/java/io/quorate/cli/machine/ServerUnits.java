@@ -124,6 +124,11 @@ final class ServerUnits {
     systemctl("enable", "--now", TIMER);
   }
 
+  /** Brings the next renewal forward, since the timer runs soon after its start. */
+  static void restartTimer() throws IOException, InterruptedException {
+    systemctl("restart", TIMER);
+  }
+
   /** Lets the timer run at least six times in a certificate's lifetime. */
   void adjustTimer() throws IOException, InterruptedException {
     Duration interval = new ServerCertificates(files, machine).lifetime().dividedBy(6);

@@ -3,12 +3,14 @@ package io.quorate.storage.platform.identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.proto.key.XxHash64;
+import io.quorate.proto.machine.MovedFrom;
 import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -21,7 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node that is new, or starts in another place, assumes that its copy begins now. It then
  * adopts any earlier time that a peer reports. A cluster therefore keeps its time while nodes are
- * added, replaced or moved one by one, and gets a new one only if all nodes change at once.
+ * added, replaced or moved one by one, and gets a new one only if all nodes change at once. A node
+ * also keeps its time if an operator states in {@link MovedFrom} that it has only moved.
  *
  * <p>The file {@code origin} has one line: {@code quorate-origin 1 <place> <Unix milliseconds>}.
  * Thread-safe; changes block for a sync.
@@ -49,6 +52,7 @@ public final class CopyOrigin {
    */
   public static CopyOrigin open(DataDirectory directory, String address, long nowMs) {
     Path file = directory.path().resolve("origin");
+    Path statement = directory.path().resolve(MovedFrom.FILE);
     try {
       String place = place(directory.path(), address);
       long beganAtMs = nowMs;
@@ -57,17 +61,32 @@ public final class CopyOrigin {
         if (stored.matches() && stored.group(1).equals(place)) {
           return new CopyOrigin(file, place, Long.parseLong(stored.group(2)));
         }
-        LOG.info("data directory was copied, or the node has a new address address={}", address);
+        if (stored.matches() && hasMovedFrom(stored.group(1), directory.path(), statement)) {
+          beganAtMs = Long.parseLong(stored.group(2));
+        } else {
+          LOG.info("data directory was copied, or the node has a new address address={}", address);
+        }
       } else if (!directory.identity().clusterId().isEmpty()) {
         // Earlier versions kept no record, and their schedules must go on after the upgrade.
         beganAtMs = 0;
       }
       CopyOrigin origin = new CopyOrigin(file, place, beganAtMs);
       origin.store(beganAtMs);
+      Files.deleteIfExists(statement);
       return origin;
     } catch (IOException e) {
       throw new IdentityException(file + " can't be used: " + e.getMessage(), e);
     }
+  }
+
+  /** Copied files have another inode, so the statement does not hold for them. */
+  private static boolean hasMovedFrom(String place, Path directory, Path statement)
+      throws IOException {
+    Optional<String> former =
+        Files.exists(statement)
+            ? MovedFrom.address(new String(Files.readAllBytes(statement), UTF_8))
+            : Optional.empty();
+    return former.isPresent() && place(directory, former.get()).equals(place);
   }
 
   /** Leaves out the device's number, which can change when the machine restarts. */

@@ -72,6 +72,10 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
           allowWithoutProofs();
         }
       }
+      case CHECK_MOVE -> result.setMachine(checkMove(AuditLog.NO_LINE));
+      case MOVE ->
+          result.setMachine(
+              certified(new MachineMoves(catalog).move(checkMove("machine.move"), claimed())));
       case EXPORT -> {
         MachineRecord machine = authenticate("recovery_file.create");
         requireNode(machine);
@@ -88,6 +92,14 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
       case UNRECOGNIZED -> throw AdminErrors.unknownChange();
     }
     result.setAdmittedByKey(keys().isAdmitted(claimed().getName()));
+  }
+
+  private MachineRecord checkMove(String action) {
+    MachineRecord machine = authenticate(action);
+    checkAddress(claimed().getNodeAddress());
+    checkAddress(claimed().getGatewayAddress());
+    new MachineMoves(catalog).check(machine, claimed());
+    return machine;
   }
 
   private MachineKeys keys() {

@@ -11,6 +11,7 @@ import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Applies the changes of machines and their tokens. Pure. */
 public final class MachineChanges {
@@ -61,7 +62,9 @@ public final class MachineChanges {
   private static List<String> gateways(CatalogTransaction catalog) {
     return catalog.listWritten(CatalogKeys.MACHINES, MachineRecord.parser()).stream()
         .sorted(Comparator.comparingLong(MachineRecord::getCertificatesExpireAtMs).reversed())
-        .map(MachineRecord::getGatewayAddress)
+        .flatMap(
+            machine ->
+                Stream.of(new MachineMoves(catalog).gateway(machine), machine.getGatewayAddress()))
         .filter(address -> !address.isEmpty())
         .distinct()
         .limit(MAX_NAMED_GATEWAYS)

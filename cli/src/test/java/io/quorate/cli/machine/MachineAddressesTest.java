@@ -1,0 +1,131 @@
+package io.quorate.cli.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A machine that was set up at 192.0.2.1, which no interface has. Nothing connects to it. */
+final class MachineAddressesTest {
+  private static final Machine SAVED =
+      new Machine(
+          "h1",
+          List.of("h1.example"),
+          Map.of(
+              ServerKind.NODE,
+              new Machine.Addresses("192.0.2.1:7101", "192.0.2.1:7101", "192.0.2.1:7201"),
+              ServerKind.GATEWAY,
+              new Machine.Addresses("192.0.2.1:8443", "192.0.2.1:8443", "192.0.2.1:8201")));
+  private static final String NODE =
+      """
+      # 🙂 It was at 192.0.2.1:7101.
+      node: {listen: 192.0.2.1:7101, metrics_listen: '0.0.0.0:7201'}  # for Prometheus
+      peers:
+        h1: 192.0.2.1:7101
+        h2: 192.0.2.11:7101
+      backup.s3.endpoint: http://192.0.2.1:9000
+      """;
+  private static final String GATEWAY =
+      """
+      gateway:
+        listen: "192.0.2.1:8443"
+        metrics_listen: localhost:8201
+      nodes: [192.0.2.1:7101, 192.0.2.11:7101]
+      """;
+
+  @TempDir Path root;
+  @AutoClose private MachineFiles files;
+  private ConfiguredAddresses configured;
+
+  @BeforeEach
+  void configure() throws Exception {
+    Files.createDirectories(root.resolve("etc/quorate"));
+    files = MachineFiles.open(root);
+    files.write("node.yaml", NODE);
+    files.write("gateway.yaml", GATEWAY);
+    configured = new ConfiguredAddresses(files, SAVED);
+  }
+
+  @Test
+  void aMoveChangesOnlyTheMachinesOwnAddresses() throws IOException {
+    Map<ServerKind, String> texts = moveTo("127.0.0.5");
+
+    assertThat(texts.get(ServerKind.NODE))
+        .isEqualTo(NODE.replaceAll(": 192.0.2.1:7101", ": \"127.0.0.5:7101\""));
+    assertThat(texts.get(ServerKind.GATEWAY))
+        .isEqualTo(
+            GATEWAY
+                .replace("192.0.2.1:8443", "127.0.0.5:8443")
+                .replace("192.0.2.1:7101", "\"127.0.0.5:7101\""));
+  }
+
+  @Test
+  void aMachineWithANameListensOnAllAddresses() throws IOException {
+    assertThat(moveTo("kv.example").get(ServerKind.NODE))
+        .contains("listen: \"0.0.0.0:7101\"", "h1: \"kv.example:7101\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'listen: 192.0.2.1:7101', 'listen: &a 192.0.2.1:7101', without an anchor",
+    "'listen: 192.0.2.1:7101,', '', lacks node.listen"
+  })
+  void aValueThatCannotBeChangedIsReported(String text, String edit, String reason)
+      throws IOException {
+    files.write("node.yaml", NODE.replace(text, edit));
+
+    assertThatThrownBy(() -> moveTo("127.0.0.5")).hasMessageContainingAll("node.yaml", reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node.yaml, h1: 192.0.2.1, h1: 192.0.2.9, true",
+    "node.yaml, h1: 192.0.2.1, h1: h1.example, false",
+    "node.yaml, listen: 192.0.2.1, listen: 0.0.0.0, false",
+    "gateway.yaml, 192.0.2.1:8443, 192.0.2.9:8443, true",
+    "gateway.yaml, 192.0.2.1:8443, 192.0.2.1:443, false",
+    "gateway.yaml, 192.0.2.1:8443, 0.0.0.0:8443, false",
+    "gateway.yaml, 192.0.2.1:8443, 127.0.0.1:8443, false"
+  })
+  void anEditIsAMoveOnlyIfTheCertificateWouldLackTheAddress(
+      String file, String text, String edit, boolean isMove) throws IOException {
+    files.write(file, files.read(file).replace(text, edit));
+
+    assertThat(configured.haveMoved()).isEqualTo(isMove);
+  }
+
+  @Test
+  void aMachineWithoutItsAddressIsNotTakenForTheOriginal() {
+    assertThatThrownBy(() -> new CloneCheck(files, SAVED).requireOwnAddresses(false))
+        .hasMessageContainingAll("h1 at 192.0.2.1", "quorate machine move", "Start over");
+  }
+
+  @Test
+  void theDefaultAddressIsIpv6OnlyWithoutIpv4() {
+    assertThat(onlyOf("fe80::1", "fd00::5")).isEqualTo("fd00::5");
+    assertThat(onlyOf("fd00::5", "192.0.2.1")).isEqualTo("192.0.2.1");
+    assertThatThrownBy(() -> onlyOf("fd00::5", "fd00::6"))
+        .hasMessageContaining("it has fd00::5, fd00::6");
+  }
+
+  private static String onlyOf(String... addresses) {
+    return MachineOptions.onlyAddress(
+        Stream.of(addresses).map(NetUtil::createInetAddressFromIpAddressString).toList());
+  }
+
+  private Map<ServerKind, String> moveTo(String host) throws IOException {
+    return configured.edited(configured.moved(configured.read(), host));
+  }
+}
