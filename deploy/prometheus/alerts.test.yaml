@@ -147,6 +147,20 @@ tests:
               runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
   - interval: 1m
     input_series:
+      - {series: 'quorate_cluster_replaced{instance="n1"}', values: '0x4 1x5'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorateClusterReplaced
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: QuorateClusterReplaced
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: 'A rebuild has replaced this cluster, which rejects all writes'
+              runbook: docs/operating/BACKUP.md#the-old-cluster-returns
+  - interval: 1m
+    input_series:
       - {series: 'quorate_damaged_tenants{instance="n1"}', values: '0x4 1x5'}
     alert_rule_test:
       - eval_time: 3m

@@ -94,6 +94,12 @@ groups:
         annotations:
           summary: 'A recovery has lost shards of tenants, which do not serve'
           runbook: docs/operating/OPERATIONS.md#a-tenant-has-lost-shards
+      - alert: QuorateClusterReplaced
+        expr: 'max by (cluster, namespace) (quorate_cluster_replaced) > 0'
+        labels: {severity: critical}
+        annotations:
+          summary: 'A rebuild has replaced this cluster, which rejects all writes'
+          runbook: docs/operating/BACKUP.md#the-old-cluster-returns
       - alert: QuorateDamageFound
         expr: 'increase(quorate_damage_found_total[1h]) > 0'
         labels: {severity: warning}

@@ -70,6 +70,7 @@ _BY_CODE: dict[str, type[QuorateError]] = {
     "lock_held": LockHeldError,
     "lease_not_found": LeaseLostError,
     "shard_lost": QuorateError,
+    "cluster_replaced": QuorateError,
     "revision_in_future": QuorateError,
     "resume_token_invalid": QuorateError,
 }

@@ -7,6 +7,8 @@ export const ACTIONS = {
   'api_key.delete': 'Revoke the API key %',
   'audit.update': 'Change the retention of audit logs',
   'backup.accept_keys': 'Accept backup keys',
+  'takeover.record': 'Stop after a takeover',
+  'takeover.undo': 'Undo a takeover',
   'backup.adopt_store': 'Adopt a backup store',
   'backup.create': 'Back up %',
   'backup.delete': 'Delete the backup %',

@@ -38,6 +38,7 @@ import picocli.CommandLine.Parameters;
       AutopilotCommand.class,
       TransferCommand.class,
       LeaderZonesCommand.class,
+      UndoTakeoverCommand.class,
       MemberCommand.Add.class,
       MemberCommand.Remove.class,
       MemberCommand.Promote.class,

@@ -338,6 +338,16 @@ public final class RestoreCommand extends CommandGroup {
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
+      @Option(
+              names = "--take-over",
+              description =
+                  "Stop the writes of the cluster that made the backup, and of those that were rebuilt from it.")
+          boolean takesOver,
+      @Option(
+              names = "--replaces",
+              paramLabel = "CLUSTER",
+              description = "With --take-over: the id of a further cluster to stop.")
+          @Nullable String replaces,
       @Mixin RunOptions run) {
     if (run.dryRun.isRequested()) {
       return preview(
@@ -349,9 +359,13 @@ public final class RestoreCommand extends CommandGroup {
     Admin admin = options.admin();
     confirmation.ask(
         shell,
-        "This replaces the users of this cluster by those of the same name in the backup.",
+        "This replaces the users of this cluster by those of the same name in the backup."
+            + (takesOver ? " The old cluster then rejects all writes." : ""),
         backup);
-    JobInfo begun = admin.call(new RestoreCluster(backup, run.at(), run.priority.name));
+    JobInfo begun =
+        admin.call(
+            new RestoreCluster(
+                backup, run.at(), run.priority.name, takesOver ? true : null, replaces));
     return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 }

@@ -37,7 +37,7 @@ final class CommandHeadings {
               new Heading(
                   "Groups and their members",
                   "voters add remove promote demote transfer leader-zones add-group remove-group autopilot"),
-              new Heading("Repairs", "scrub repair recover raise-revisions")));
+              new Heading("Repairs", "scrub repair recover raise-revisions undo-takeover")));
 
   private CommandHeadings() {}
 

@@ -23,6 +23,7 @@ import io.quorate.gateway.admin.cluster.MoveActions;
 import io.quorate.gateway.admin.cluster.NodeActions;
 import io.quorate.gateway.admin.cluster.SettingsActions;
 import io.quorate.gateway.admin.cluster.SnapshotActions;
+import io.quorate.gateway.admin.cluster.TakeoverActions;
 import io.quorate.gateway.admin.cluster.ZoneActions;
 import io.quorate.gateway.admin.health.ClusterProbe;
 import io.quorate.gateway.admin.health.ClusterView;
@@ -107,6 +108,7 @@ public record AdminRoutes(
     new BackupStatusActions(backups, client).mount(routes);
 
     new AutopilotActions(catalogs, client).mount(routes);
+    new TakeoverActions(catalogs, client).mount(routes);
     new ZoneActions(catalogs, client, this::view).mount(routes);
     new IssuerActions(catalogs, client, issuers).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);

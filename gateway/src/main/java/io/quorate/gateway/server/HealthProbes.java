@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.routing.CatalogWatcher;
+import io.quorate.proto.backup.Takeovers;
 import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.tls.RejectedServers.Rejection;
 import io.vertx.core.http.HttpHeaders;
@@ -17,8 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Storage nodes that go down later don't make a gateway unready: all gateways would be at once,
  * and a load balancer would then hide the responses that say what is wrong. {@code ?verbose} shows
- * it. The exceptions are a catalog that is older than the operator allows, and nodes that belong to
- * another cluster.
+ * it. The exceptions are a catalog that is older than the operator allows, a takeover, and nodes
+ * that belong to another cluster.
  */
 final class HealthProbes {
   private final CatalogWatcher catalog;
@@ -61,6 +62,7 @@ final class HealthProbes {
   boolean ready() {
     return catalog.loaded()
         && !catalog.expired()
+        && Takeovers.active(catalog.current()).isEmpty()
         && catalog.orphaned().isEmpty()
         && loopsWithoutSignIn.get() == 0
         && !leaving;
@@ -108,6 +110,9 @@ final class HealthProbes {
       }
     }
     if (isVerbose || !ready) {
+      if (catalog.loaded() && Takeovers.active(catalog.current()).isPresent()) {
+        text.append("[-] takeover failed: a rebuilt cluster has replaced this one\n");
+      }
       catalog
           .orphaned()
           .ifPresent(why -> text.append("[-] cluster failed: ").append(why).append('\n'));

@@ -509,8 +509,17 @@ public interface BackupRequests {
   record RestoreCluster(
       @Schema(example = "system-20261231-0-1") String backup,
       @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
-      @JobPriority @Nullable String priority)
+      @JobPriority @Nullable String priority,
+      @Schema(
+              "Whether to stop the cluster that made the backup, and those that were rebuilt from it, by a record in the backup store")
+          @Nullable Boolean takeOver,
+      @Schema("With `take_over`: the id of a further cluster to stop") @Nullable String replaces)
       implements AdminRequest<JobInfo> {
+
+    /** Creates a request without a takeover. */
+    public RestoreCluster(String backup, @Nullable String at, @Nullable String priority) {
+      this(backup, at, priority, null, null);
+    }
 
     /** Creates a request with normal priority. */
     public RestoreCluster(String backup, @Nullable String at) {

@@ -20,6 +20,7 @@ import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.RoleRequests;
 import io.quorate.client.admin.SharedCaRequests;
 import io.quorate.client.admin.SigningKeyRequests;
+import io.quorate.client.admin.TakeoverRequests;
 import io.quorate.client.admin.TenantRequests;
 import io.quorate.client.admin.UserRequests;
 import io.quorate.client.admin.VersionRuleRequests;
@@ -116,6 +117,7 @@ public record AdminAction<R>(
             RoleRequests.class,
             SharedCaRequests.class,
             SigningKeyRequests.class,
+            TakeoverRequests.class,
             TenantRequests.class,
             UserRequests.class,
             VersionRuleRequests.class)

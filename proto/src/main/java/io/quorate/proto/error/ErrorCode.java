@@ -109,6 +109,9 @@ public enum ErrorCode {
   /** A transaction over several groups held a lock on the key until the request's deadline. */
   KEY_LOCKED(61, 503, GrpcStatus.UNAVAILABLE, true, "Key locked"),
 
+  /** A rebuild has taken over from this cluster, which serves only stale reads. */
+  CLUSTER_REPLACED(62, 503, GrpcStatus.UNAVAILABLE, "Cluster replaced"),
+
   NODE_NOT_FOUND(100, 404, GrpcStatus.NOT_FOUND, "No such node"),
   /** A node that must receive a copy of the state is unreachable. */
   NODE_UNREACHABLE(101, 503, GrpcStatus.UNAVAILABLE, true, "Node unreachable"),
@@ -217,7 +220,12 @@ public enum ErrorCode {
    */
   public boolean precedesDeduplication() {
     return switch (this) {
-      case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED, TOO_MANY_LEASES, SHARD_LOST -> true;
+      case STORAGE_QUOTA_EXCEEDED,
+          KEY_QUOTA_EXCEEDED,
+          TOO_MANY_LEASES,
+          SHARD_LOST,
+          CLUSTER_REPLACED ->
+          true;
       default -> retryable || httpStatus == 401 || httpStatus == 403;
     };
   }

@@ -36,6 +36,8 @@ public final class Refusals {
               + "; delete keys, or ask an operator to raise the tenant's quota, which `quorate quota show TENANT` prints with the usage";
       case SHARD_LOST ->
           "a recovery has lost the keys of this shard; restore the tenant in place from a backup, or ask an operator to accept the loss";
+      case CLUSTER_REPLACED ->
+          "a rebuilt cluster has replaced this one; connect to the new cluster";
       case KEY_LOCKED ->
           "transactions over several groups kept these keys locked until the deadline, because they are contended or one of the tenant's groups is unavailable; retry later";
       case UNAVAILABLE ->

@@ -137,6 +137,7 @@ class ErrorCodeTest {
             "59 not_a_candidate",
             "60 shard_lost",
             "61 key_locked",
+            "62 cluster_replaced",
             "100 node_not_found",
             "101 node_unreachable",
             "102 node_exists",

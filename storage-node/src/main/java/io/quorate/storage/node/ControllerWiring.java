@@ -50,6 +50,7 @@ import io.quorate.storage.control.job.membership.MembershipSteps;
 import io.quorate.storage.control.job.move.MoveCalls;
 import io.quorate.storage.control.job.move.MoveDrivers;
 import io.quorate.storage.control.job.move.MoveService;
+import io.quorate.storage.control.takeover.NodeTakeovers;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.TaskTimer;
 import io.quorate.storage.data.quota.ClusterUsage;
@@ -83,6 +84,7 @@ final class ControllerWiring {
   final ExpiringApiKeys expiringKeys = new ExpiringApiKeys();
   final QuorumProbe quorums;
   final AutopilotService autopilot;
+  final NodeTakeovers takeovers;
   final NodeBackups backups;
   final TransferRunner transfers;
   final RangeDeletionJournal deletions;
@@ -133,6 +135,7 @@ final class ControllerWiring {
     // Large pages have their own connections, so that they don't delay cuts.
     PeerCalls moveCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     this.recorder = newRecorder(local, coordinator);
+    this.takeovers = newTakeovers();
     this.backups = backups(local, coordinator, peerCalls, moveCalls);
 
     this.moves = new MoveService(replicas, feed);
@@ -238,6 +241,21 @@ final class ControllerWiring {
         () -> MonotonicClock.nowMs() - startMs);
   }
 
+  private NodeTakeovers newTakeovers() {
+    NodeTakeovers created =
+        new NodeTakeovers(
+            process.directory.path(),
+            process::clusterId,
+            process.feed,
+            process.config.backup().isReadOnly());
+    var leader =
+        new LeaderCalls<CatalogChange, CatalogChanged>(
+            process.nodeId, peerCalls, process.feed, Methods.CATALOG_CHANGE, catalog::change);
+    process.saveEverySecond("saving a takeover", created::save);
+    process.everySecond("reporting a takeover", 1, () -> created.report(leader));
+    return created;
+  }
+
   private NodeBackups backups(
       ReplicaWiring local, CutCoordinator coordinator, PeerCalls peerCalls, PeerCalls pageCalls) {
     Supplier<BackupConfig> config = () -> process.live.get().backup();
@@ -246,6 +264,7 @@ final class ControllerWiring {
         new NodeBackups(
             process.live,
             process.origin,
+            takeovers,
             process.clock,
             process.feed,
             replicas,
@@ -354,6 +373,7 @@ final class ControllerWiring {
 
   /** Connects a replica that was just opened to the control plane. */
   void opened(Group group) {
+    group.fenceBy(takeovers.fence()::refusal);
     floors.opened(group);
     if (group.isMeta()) {
       group.onPublished(position -> reconciler.kick());

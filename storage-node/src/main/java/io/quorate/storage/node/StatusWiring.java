@@ -62,6 +62,7 @@ final class StatusWiring {
             process.tls,
             network.links::problems,
             controller.founding::waitingFor,
+            controller.takeovers.fence(),
             process.stopping::get);
     this.metricsServer =
         new MetricsServer(
@@ -84,6 +85,7 @@ final class StatusWiring {
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
     metrics.bindErasures(eraser);
+    metrics.bindTakeovers(controller.takeovers.fence());
     exportWork(process, replicas);
     metrics.bindClock(process.clock);
     metrics.bindJobs(controller.jobs::stalledSeconds);

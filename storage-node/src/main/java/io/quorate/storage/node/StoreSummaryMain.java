@@ -10,11 +10,14 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.archive.Segment;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.takeover.ClusterFiles;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +63,43 @@ public final class StoreSummaryMain {
                 .ifPresent(end -> ends.put(backup.clusterId(), end));
       }
     }
-    return new StoreSummary(whole, !store.newest("", 1).isEmpty(), ends);
+    ClusterFiles files = new ClusterFiles(store);
+    return new StoreSummary(
+        whole,
+        !store.newest("", 1).isEmpty(),
+        ends,
+        underRetiredKeys(whole, store),
+        files.servers(),
+        files.successors());
+  }
+
+  /** A machine that was expelled can still write backups under the key that it had. */
+  private static List<String> underRetiredKeys(List<BackupInfo> newestFirst, BackupStore store)
+      throws IOException {
+    List<String> passed = new ArrayList<>();
+    for (BackupInfo backup : newestFirst) {
+      if (backup.upload() == null) {
+        if (isUnderCurrentKey(backup, store)) {
+          return passed;
+        }
+        passed.add(backup.backupId());
+      }
+    }
+    return List.of();
+  }
+
+  private static boolean isUnderCurrentKey(BackupInfo backup, BackupStore store)
+      throws IOException {
+    for (BackupInfo.Part part : backup.parts()) {
+      try {
+        String keyId = store.keyIdOf(backup.backupId(), part.file()).orElse(BackupStore.NO_KEY);
+        if (!keyId.equals(store.keyIds().get(0))) {
+          return false;
+        }
+      } catch (NoSuchFileException missing) {
+        // The restore reports the damage, which must not hide the backup from the choice.
+      }
+    }
+    return true;
   }
 }

@@ -23,7 +23,9 @@ import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.proto.backup.Takeovers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.BackupJob;
@@ -153,6 +155,16 @@ public record RestoreActions(
         RestoreBackupRequest.newBuilder()
             .setPriority(BackupActions.priority(call, call.request().priority()))
             .setUntilMs(untilMs(call.request().at()));
+    String replaces = call.request().replaces();
+    boolean takesOver = Boolean.TRUE.equals(call.request().takeOver());
+    if (replaces != null && !(takesOver && replaces.matches(Takeovers.CLUSTER_ID))) {
+      throw QuorateException.invalidField(
+          "replaces", "must be a cluster's id, and needs take_over");
+    }
+    if (takesOver) {
+      FormatLevel.FLEET.require(backups.catalogs().current(), "a takeover");
+      restore.getTakeoverBuilder().setReplacedId(Objects.requireNonNullElse(replaces, ""));
+    }
     return views
         .get()
         .compose(

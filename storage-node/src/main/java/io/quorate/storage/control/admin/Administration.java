@@ -27,6 +27,7 @@ import io.quorate.storage.control.admin.topology.AutopilotRules;
 import io.quorate.storage.control.admin.topology.GroupCreation;
 import io.quorate.storage.control.admin.topology.LeaderZoneChange;
 import io.quorate.storage.control.admin.topology.NodeChanges;
+import io.quorate.storage.control.admin.topology.TakeoverChanges;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.AuditRetention;
 import io.quorate.storage.control.admin.transaction.CatalogReader;
@@ -156,6 +157,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setTenant(TenantLifecycle.reserveGroups(change.getReserveGroups(), catalog));
       case SHARE_GROUPS ->
           answer.setTenant(TenantLifecycle.shareGroups(change.getShareGroups(), catalog));
+      case TAKEOVER -> TakeoverChanges.apply(change.getTakeover(), catalog);
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);
       case SET_BALANCING -> AutopilotRules.setBalancing(change.getSetBalancing(), catalog);
       case SET_LEADER_ZONES ->

@@ -44,7 +44,7 @@ public final class CatalogService implements Service {
   private static final int MAX_LISTED = 1_000;
 
   /** The audit log's actor for changes that the cluster initiates itself. */
-  private static final Actor CLUSTER_ACTOR =
+  public static final Actor CLUSTER_ACTOR =
       Actor.newBuilder().setTenant(Principal.SYSTEM_TENANT).setSubject("quorate").build();
 
   private final CatalogFeed feed;

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.proto.backup.Takeovers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.catalog.Memberships;
@@ -270,6 +271,9 @@ public final class MetaLeader {
    */
   private Optional<PlannedChange> nextOfTenants(CatalogContent catalog, JobContext context) {
     long monotonicMs = context.monotonicMs();
+    if (Takeovers.active(catalog.view()).isPresent()) {
+      return Optional.empty();
+    }
     if (monotonicMs < nextTenantCheckMs && catalog.view().getJobsCount() == checkedJobs) {
       return Optional.empty();
     }
@@ -278,11 +282,13 @@ public final class MetaLeader {
             .plan("purge a tenant", () -> TenantPurger.next(catalog.view(), states, clock.time()))
             .or(
                 () ->
-                    ScheduledBackups.next(
-                        catalog.tenants(),
-                        context,
-                        config.get().controller().parallelBackups(),
-                        tasks));
+                    config.get().backup().isReadOnly()
+                        ? Optional.empty()
+                        : ScheduledBackups.next(
+                            catalog.tenants(),
+                            context,
+                            config.get().controller().parallelBackups(),
+                            tasks));
     checkedJobs = catalog.view().getJobsCount();
     nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
     return next;

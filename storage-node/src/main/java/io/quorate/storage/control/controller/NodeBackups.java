@@ -36,6 +36,7 @@ import io.quorate.storage.control.job.revert.RevertService;
 import io.quorate.storage.control.job.revert.RevertSteps;
 import io.quorate.storage.control.job.step.JobHistory;
 import io.quorate.storage.control.job.step.PauseKeeper;
+import io.quorate.storage.control.takeover.NodeTakeovers;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.quota.UsageLedger;
@@ -69,6 +70,7 @@ public final class NodeBackups {
   private final OriginGossip gossip;
   private final CatalogFeed feed;
   private final Groups groups;
+  private final NodeTakeovers takeovers;
 
   /**
    * Opens the configured store.
@@ -81,6 +83,7 @@ public final class NodeBackups {
   public NodeBackups(
       Supplier<NodeConfig> config,
       CopyOrigin origin,
+      NodeTakeovers takeovers,
       ClusterClock clock,
       CatalogFeed feed,
       Groups groups,
@@ -101,10 +104,15 @@ public final class NodeBackups {
         new OriginGossip(nodeId, config.get().node().advertise().toString(), origin, peers);
     this.feed = feed;
     this.groups = groups;
+    this.takeovers = takeovers;
     this.store = new BackupStore(config.get().backup());
     this.archiver =
         new Archiver(
-            store, () -> config.get().backup().archiveMs(), throttle, stopping, clock::nowMs);
+            store,
+            () -> takeovers.archiveIntervalMs(config.get().backup().archiveMs()),
+            throttle,
+            stopping,
+            clock::nowMs);
     this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
     RestoreStart restoreStart = new RestoreStart(store, catalog, archiver, recordCutSoon);
     this.previews = new RestorePreviews(nodeId, restoreStart, groups, feed, pageCalls, restores);
@@ -142,6 +150,7 @@ public final class NodeBackups {
             revertHolds,
             stopping);
     var unused = feed.subscribe(this::follow);
+    takeovers.start(store, catalog, groups, clock::nowMs);
     catalog.prepareBy(
         new BackupPreparation(feed, cuts, store, monitor, () -> archiver.intervalMs() > 0));
     catalog.prepareBy((change, submit) -> previews.checkDryRun(change, clock.nowMs()));
@@ -243,7 +252,7 @@ public final class NodeBackups {
   private List<Finding> findings() {
     long nowMs = clock.nowMs();
     long intervalMs = archiver.intervalMs();
-    List<Finding> findings = new ArrayList<>();
+    List<Finding> findings = new ArrayList<>(takeovers.findings());
     monitor.failure().map(BackupFindings::store).ifPresent(findings::add);
     archiver
         .largestLag()
@@ -276,5 +285,6 @@ public final class NodeBackups {
     previews.stop();
     archiver.stop();
     monitor.stop();
+    takeovers.stop();
   }
 }

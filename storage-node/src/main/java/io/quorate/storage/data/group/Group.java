@@ -73,6 +73,7 @@ public final class Group implements AutoCloseable {
   private final TxnResultCounts txnResults = new TxnResultCounts();
   private volatile @Nullable Coordinator coordinator;
   private volatile Admission admission = Admission.FREE;
+  private volatile Supplier<Outcome.@Nullable Refused> fence = () -> null;
   private volatile boolean marksTime;
   private volatile boolean hasEnded;
   private final AtomicBoolean isMarking = new AtomicBoolean();
@@ -190,7 +191,9 @@ public final class Group implements AutoCloseable {
    * @param patienceMs how long they may wait for other tenants' work; 0: they may not
    */
   public void write(List<byte[]> operations, int patienceMs, Consumer<Reply<Outcome>> done) {
-    writes.write(operations, patienceMs, admission, false, replies(done));
+    if (!isFenced(done)) {
+      writes.write(operations, patienceMs, admission, false, replies(done));
+    }
   }
 
   /**
@@ -198,7 +201,27 @@ public final class Group implements AutoCloseable {
    * The job's priority paces it instead of the gate.
    */
   void restore(List<byte[]> encoded, Consumer<Reply<Outcome>> done) {
-    writes.write(encoded, 0, admission, true, replies(done));
+    if (!isFenced(done)) {
+      writes.write(encoded, 0, admission, true, replies(done));
+    }
+  }
+
+  /** Rejects a frame if the fence is closed. */
+  private <T> boolean isFenced(Consumer<Reply<T>> done) {
+    Outcome.Refused refused = fence.get();
+    if (refused != null) {
+      replies(done).accept(new Reply.Failed<>(refused.code(), refused.detail()));
+    }
+    return refused != null;
+  }
+
+  /**
+   * Sets what rejects all writes of clients and jobs, and linearizable reads.
+   *
+   * @param refusal is called for each frame, and must not block
+   */
+  public void fenceBy(Supplier<Outcome.@Nullable Refused> refusal) {
+    fence = refusal;
   }
 
   /**
@@ -226,6 +249,9 @@ public final class Group implements AutoCloseable {
   /** Serves reads of one tenant in its turn, as {@link #write(List, int, Consumer)} does writes. */
   public void read(
       ReadFrames.Request request, int patienceMs, Consumer<Reply<ReadResult>> callback) {
+    if (!request.stale() && isFenced(callback)) {
+      return;
+    }
     Consumer<Reply<ReadResult>> done = replies(callback);
     if (request.operations().size() == 1
         && request.operations().get(0) instanceof ReadOperation.Changes asked) {
@@ -323,10 +349,10 @@ public final class Group implements AutoCloseable {
    */
   public CompletionStage<TxnReply> step(Command.CommitStep step, long patienceMs) {
     GroupPart part = step.part();
-    Outcome.Refused refused =
-        part == null
-            ? null
-            : writes.refusalOfPart(part.operation(), step.step().getSerializedSize(), admission);
+    Outcome.Refused refused = part == null ? null : fence.get();
+    if (part != null && refused == null) {
+      refused = writes.refusalOfPart(part.operation(), step.step().getSerializedSize(), admission);
+    }
     if (refused != null) {
       return CompletableFuture.completedStage(Outcomes.reply(refused));
     }

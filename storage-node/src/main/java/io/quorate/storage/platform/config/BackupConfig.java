@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param archiveMs how often changes since the last backup are archived, for point-in-time
  *     restores; 0: never
  * @param bytesPerSecond a node's rate limit for backups; 0: no limit
+ * @param isReadOnly whether the node must not change the store
  */
 public record BackupConfig(
     Optional<Path> directory,
@@ -22,7 +23,8 @@ public record BackupConfig(
     MasterKeySource keys,
     long archiveMs,
     int ownerRestores,
-    long bytesPerSecond) {
+    long bytesPerSecond,
+    boolean isReadOnly) {
   /**
    * A bucket in S3 or an S3-compatible store. Credentials come from the standard AWS sources.
    *
@@ -52,7 +54,7 @@ public record BackupConfig(
 
   /** Only a store: no archive, no restores by owners, no rate limit of its own. */
   public BackupConfig(Optional<Path> directory, Optional<S3Bucket> bucket, MasterKeySource keys) {
-    this(directory, bucket, keys, 0, 0, 0);
+    this(directory, bucket, keys, 0, 0, 0, false);
   }
 
   public BackupConfig {
@@ -66,6 +68,7 @@ public record BackupConfig(
   }
 
   BackupConfig withKeys(MasterKeySource other) {
-    return new BackupConfig(directory, bucket, other, archiveMs, ownerRestores, bytesPerSecond);
+    return new BackupConfig(
+        directory, bucket, other, archiveMs, ownerRestores, bytesPerSecond, isReadOnly);
   }
 }

@@ -163,6 +163,9 @@ public final class NodeConfigFile {
                   "backup.key_command",
                   "Shell command that prints the backup key at start; instead of `backup.key_file`")
               .reloadable(),
+          Setting.flag(
+              "backup.read_only",
+              "Restore from the store, but never change it: no backups, no archive, no deletions. `quorate init --rehearse` sets it"),
           Setting.number("backup.bytes_per_second", 0, 0, 1L << 40)
               .means("Rate limit of a node's backups; 0: no limit")
               .reloadable(),
@@ -305,9 +308,10 @@ public final class NodeConfigFile {
         optionalPath(settings, "backup.directory"),
         settings.text("backup.s3.bucket").map(name -> bucket(name, settings)),
         backupKeys(settings, masterKeys),
-        settings.number("backup.archive_interval_ms"),
+        settings.flag("backup.read_only") ? 0 : settings.number("backup.archive_interval_ms"),
         settings.integer("backup.owner_restores"),
-        settings.number("backup.bytes_per_second"));
+        settings.number("backup.bytes_per_second"),
+        settings.flag("backup.read_only"));
   }
 
   private static BackupConfig.S3Bucket bucket(String name, Settings settings) {

@@ -14,6 +14,7 @@ import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.background.scrub.Scrubber;
+import io.quorate.storage.control.takeover.Fence;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
@@ -60,6 +61,13 @@ public final class NodeMetrics implements AutoCloseable {
         "quorate_backup_failed_schedules",
         "Tenants and groups whose last scheduled backup, or its trial, failed",
         () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
+  }
+
+  public void bindTakeovers(Fence fence) {
+    gauge(
+        "quorate_cluster_replaced",
+        "1 if the node rejects writes, because a rebuild has replaced its cluster",
+        () -> fence.isReplaced() ? 1 : 0);
   }
 
   public void bindStoreDisk(Supplier<Number> free, Supplier<Number> total) {

@@ -8,6 +8,7 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.Readiness;
 import io.quorate.storage.cluster.health.Readiness.Check;
 import io.quorate.storage.control.controller.ShardAssigner;
+import io.quorate.storage.control.takeover.Fence;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.Replay;
@@ -27,9 +28,9 @@ import java.util.function.Supplier;
  * its leader. A rollout stops the next node then, so the groups must be able to commit with this
  * one. Learners need not catch up, because no quorum depends on them.
  *
- * <p>After that, only a shutdown, an expired catalog, the loss of all replicas or a voter's
- * download of a snapshot makes the node unready. Lag does not, since it comes and goes with the
- * load, and sending callers elsewhere does not help a group without a quorum. Thread-safe.
+ * <p>After that, only a shutdown, a takeover, an expired catalog, the loss of all replicas or a
+ * voter's download of a snapshot makes the node unready. Lag does not, since it comes and goes with
+ * the load, and sending callers elsewhere does not help a group without a quorum. Thread-safe.
  */
 public final class NodeReadiness {
 
@@ -39,6 +40,7 @@ public final class NodeReadiness {
   private final Optional<LiveCredentials> tls;
   private final Supplier<List<String>> linkProblems;
   private final Supplier<Optional<String>> founding;
+  private final Fence fence;
   private volatile boolean started;
   private final BooleanSupplier stopping;
 
@@ -49,7 +51,9 @@ public final class NodeReadiness {
       Optional<LiveCredentials> tls,
       Supplier<List<String>> linkProblems,
       Supplier<Optional<String>> founding,
+      Fence fence,
       BooleanSupplier stopping) {
+    this.fence = fence;
     this.founding = founding;
     this.linkProblems = linkProblems;
     this.stopping = stopping;
@@ -64,6 +68,8 @@ public final class NodeReadiness {
     boolean runs = !stopping.getAsBoolean();
     checks.add(new Check("running", runs, runs ? "running" : "the node is shutting down"));
     founding.get().ifPresent(reason -> checks.add(new Check("founding", false, reason)));
+    Optional.ofNullable(fence.refusal())
+        .ifPresent(refused -> checks.add(new Check("takeover", false, refused.detail())));
     Optional<CatalogView> view = feed.current();
     checks.add(
         new Check(

@@ -22,6 +22,7 @@ final class AlertsPageTest {
   /** Patterns of findings' codes, with their sections. Any other code gets the general section. */
   private static final List<Map.Entry<String, String>> SECTIONS =
       List.of(
+          entry("cluster_replaced|takeover_.*", "docs/operating/BACKUP.md#the-old-cluster-returns"),
           entry("(backup|archive|restore)_.*|tenant_paused", "docs/operating/BACKUP.md#findings"),
           entry("recovery_file_.*", "docs/operating/BACKUP.md#rebuild-from-the-recovery-file"),
           entry("certificate_.*", "docs/operating/ACCESS.md#renew-certificates"),

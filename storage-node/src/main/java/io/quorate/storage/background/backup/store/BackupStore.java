@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -84,6 +85,7 @@ public final class BackupStore implements StoredBackups {
   private volatile @Nullable List<String> acceptedKeyIds;
 
   private volatile @Nullable LongSupplier ledgerClock;
+  private volatile @Nullable Consumer<String> guard;
 
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
@@ -99,6 +101,7 @@ public final class BackupStore implements StoredBackups {
     this.expectedId = other.expectedId;
     this.acceptedKeyIds = other.acceptedKeyIds;
     this.ledgerClock = other.ledgerClock;
+    this.guard = other.guard;
   }
 
   /** A view that no reload changes, for work that acts on what it has checked. */
@@ -148,7 +151,13 @@ public final class BackupStore implements StoredBackups {
               + " share, or backup.s3.bucket in the configuration of every node, and run"
               + " quorate cluster reload");
     }
-    return files;
+    Consumer<String> now = guard;
+    return now == null ? files : new GuardedFiles(files, now);
+  }
+
+  /** Passes the directory of every later change to a guard, which throws to forbid it. */
+  public void guardChanges(Consumer<String> ofDirectory) {
+    guard = ofDirectory;
   }
 
   /** The configured directory or bucket; empty if there is none. */

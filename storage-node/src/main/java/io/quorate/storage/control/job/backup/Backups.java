@@ -248,7 +248,13 @@ final class Backups {
             .setTrial(request.getTrial())
             .setSourceTenantId(request.getSourceTenantId())
             .build();
-    JobRecord begun = begin(job.setBackup(work), catalog);
+    job.setBackup(work);
+    if (request.hasTakeover() && !request.hasTenant()) {
+      FormatLevels.require(FormatLevel.FLEET, "a takeover", catalog);
+      catalog.detail("take_over", "true");
+      job.getBackupBuilder().setTakeover(request.getTakeover());
+    }
+    JobRecord begun = begin(job, catalog);
     copiedTenant(begun, catalog)
         .ifPresent(source -> AffectedTenants.announce(begun, source, catalog));
     return begun;

@@ -30,6 +30,8 @@ import io.quorate.storage.background.backup.store.BackupContents;
 import io.quorate.storage.background.backup.store.BackupCuts;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupTenants;
+import io.quorate.storage.background.backup.takeover.ClusterFiles;
+import io.quorate.storage.background.backup.takeover.Succession;
 import io.quorate.storage.cluster.catalog.BootstrapPlan;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
@@ -177,6 +179,16 @@ public record RestoreStart(
     }
     requireWhole(backup, work);
     PointInTime.Target target = checkedTarget(work, backup, view, throttle, cancelled);
+    if (work.hasTakeover() && !work.hasCut()) {
+      // A backup that can't be restored stops nobody, and the archive grows until the old cluster
+      // stops.
+      new Succession(new ClusterFiles(store), view.getCluster().getClusterId())
+          .run(
+              Succession.origins(backup, work.getTakeover()),
+              job.getStartedAtMs(),
+              () -> Succession.awaitWindow(cancelled));
+      target = checkedTarget(work, backup, view, throttle, cancelled);
+    }
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
     BackupWork found = reaching(work, target.cut());
     result.putAllRevisions(found.getRevisionsMap());

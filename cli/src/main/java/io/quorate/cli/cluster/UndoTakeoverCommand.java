@@ -1,0 +1,37 @@
+package io.quorate.cli.cluster;
+
+import io.quorate.cli.Confirmation;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.context.ResultCommand;
+import io.quorate.client.Admin;
+import io.quorate.client.admin.TakeoverRequests.UndoTakeover;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate cluster undo-takeover}: lets a replaced cluster accept writes again. */
+@Command(
+    name = "undo-takeover",
+    header = "Accept writes again, although a rebuild has replaced this cluster.",
+    description = "Stop the rebuilt cluster first. The writes that it has accepted are not copied.",
+    footer = "  quorate cluster undo-takeover 3f9a1c52-7b1e-4c8a-9d26-5e0f4a7b8c91")
+final class UndoTakeoverCommand extends ResultCommand {
+  @Mixin Confirmation confirmation = new Confirmation();
+
+  @Parameters(
+      paramLabel = "CLUSTER",
+      description = "The id of the rebuilt cluster, as quorate cluster health shows it.")
+  String cluster = "";
+
+  @Override
+  public Integer call() {
+    Admin admin = admin();
+    confirmation.ask(
+        shell,
+        "If the rebuilt cluster still runs, two clusters then accept writes with the same API keys.",
+        cluster);
+    admin.call(new UndoTakeover(cluster));
+    shell.say("The takeover is undone. Check quorate cluster health, and then make a backup.");
+    return ExitCode.OK;
+  }
+}

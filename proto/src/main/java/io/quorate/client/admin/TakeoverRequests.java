@@ -1,0 +1,20 @@
+package io.quorate.client.admin;
+
+import io.quorate.proto.auth.Permission;
+
+/** Requests for a cluster that a rebuild has replaced. */
+public interface TakeoverRequests {
+  @RequiredPermission(Permission.CLUSTER_RECOVER)
+  @AdminRoute(
+      value = "POST /admin/v1/takeovers/{cluster}:undo",
+      summary = "Accept writes again, although a rebuild has replaced this cluster",
+      description =
+          "For a rebuild that was a mistake or has failed. Stop its servers first, because this request does not.",
+      status = 204)
+  record UndoTakeover(
+      @Schema(
+              value = "The id of the rebuilt cluster, as the finding `cluster_replaced` names it",
+              example = "3f9a1c52-7b1e-4c8a-9d26-5e0f4a7b8c91")
+          String cluster)
+      implements AdminRequest<Void> {}
+}

@@ -1,0 +1,74 @@
+package io.quorate.storage.control.takeover;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.Takeover;
+import io.quorate.proto.backup.Takeovers;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.takeover.ClusterFiles;
+import io.quorate.storage.platform.finding.Findings;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for this cluster's takeovers in the backup store. A failure of the store changes nothing.
+ * {@link #poll} is for one thread, which it blocks.
+ */
+final class TakeoverWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(TakeoverWatch.class);
+
+  private final ClusterFiles files;
+  private final Fence fence;
+  private volatile @Nullable String ignored;
+  private boolean isFailing;
+
+  TakeoverWatch(ClusterFiles files, Fence fence) {
+    this.files = files;
+    this.fence = fence;
+  }
+
+  void poll(String clusterId, CatalogView view) {
+    List<ClusterFiles.Found> records;
+    try {
+      records = files.takeoversOf(clusterId);
+    } catch (QuorateException e) {
+      if (!isFailing) {
+        LOG.info("backup store not checked for a takeover, serving meanwhile error={}", e.detail());
+      }
+      isFailing = true;
+      return;
+    }
+    isFailing = false;
+    List<String> trusted = TakeoverKeys.trusted(files.store().keyIds(), view);
+    String untrusted = null;
+    for (ClusterFiles.Found found : records) {
+      Takeover takeover = found.takeover();
+      Optional<String> keyId = found.keyIds().stream().filter(trusted::contains).findFirst();
+      if (fence.isUndone(takeover)) {
+        // A later rebuild of either cluster must not take the other one for its predecessor.
+        if (!fence.isReplaced()) {
+          files.delete(takeover);
+        }
+      } else if (keyId.isPresent()) {
+        fence.add(takeover.toBuilder().setKeyId(keyId.get()).build());
+      } else {
+        untrusted = found.name();
+      }
+    }
+    ignored = untrusted;
+  }
+
+  Optional<Finding> finding() {
+    return Optional.ofNullable(ignored)
+        .map(
+            name ->
+                Findings.warning(
+                    "takeover_ignored",
+                    "The backup store has a takeover that the current backup key does not authenticate, so this cluster continues: %s/%s."
+                        .formatted(Takeovers.DIRECTORY, name),
+                    "If a rebuild of this cluster runs, stop one of the two. Otherwise replace the store's credentials, and delete the file."));
+  }
+}
