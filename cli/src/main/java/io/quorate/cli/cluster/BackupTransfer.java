@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One download or upload of a backup file, with a progress line on a terminal. */
-final class BackupTransfer {
+public final class BackupTransfer {
   private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final Shell shell;
@@ -29,7 +29,7 @@ final class BackupTransfer {
   private final long begunNanos = System.nanoTime();
   private long shownNanos = begunNanos - EVERY_NANOS;
 
-  BackupTransfer(Shell shell, Admin admin, @Nullable Path keyFile) throws IOException {
+  public BackupTransfer(Shell shell, Admin admin, @Nullable Path keyFile) throws IOException {
     this.shell = shell;
     this.transfers = admin.backupTransfers();
     this.key = keyFile == null ? null : keys(shell, keyFile);
@@ -69,7 +69,7 @@ final class BackupTransfer {
         });
   }
 
-  BackupInfo upload(Path file) throws IOException {
+  public BackupInfo upload(Path file) throws IOException {
     try (InputStream in = Shell.isStream(file) ? shell.in() : Files.newInputStream(file)) {
       return transfers.upload(
           in,

@@ -1,5 +1,6 @@
 package io.quorate.cli.machine;
 
+import java.util.stream.Stream;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
@@ -55,11 +56,11 @@ import picocli.CommandLine.Option;
       "  quorate init --backup-store s3://backups/prod",
       "  quorate init --address kv1.example.com --gateway-host kv.example.com --zone a",
       "  quorate init --recover quorate-recovery.json",
+      "  quorate init --recover quorate-recovery.json --backup ./night.qbackup",
       "  quorate init --adopt --authority certs"
     })
 public final class InitCommand extends ShellCommand implements Callable<Integer> {
   private static final String ADMIN = "admin";
-  private static final String REPEAT = "Remove the cause, and repeat this command";
 
   @Mixin MachineOptions options = new MachineOptions();
   @Mixin ClusterOptions cluster = new ClusterOptions();
@@ -82,8 +83,21 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
   @Option(
       names = "--backup",
       paramLabel = "BACKUP",
-      description = "With --recover: the backup to begin with (default: the newest).")
+      description =
+          "With --recover: the id of the backup to begin with (default: the newest), or the path of a downloaded one, such as ./night.qbackup.")
   @Nullable String backup;
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "With a downloaded --backup: the key that it was downloaded with, if any.")
+  @Nullable Path keyFile;
+
+  @Option(
+      names = "--rehearse",
+      description =
+          "With --recover: build a copy beside the running cluster. It never changes the store or the recovery file.")
+  boolean rehearses;
 
   @Option(
       names = "--at",
@@ -101,8 +115,8 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
   @Override
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(
-        recover != null || (backup == null && at == null && !joinsFirst),
-        "--backup, --at and --join-first need --recover");
+        recover != null || (backup == null && at == null && !joinsFirst && !rehearses),
+        "--backup, --at, --join-first and --rehearse need --recover");
     UsageChecks.check(
         at == null || at.equals(Rebuild.AT_BACKUP) || backup != null,
         "--at needs a --backup from before that time");
@@ -150,7 +164,13 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
           "this machine already belongs to a cluster, and nothing was changed. After a lost disk, run quorate join with a token of: quorate machine token --replace %s; %s"
               .formatted(state.machine().name(), MachineFiles.START_OVER));
     }
-    if (cluster.store != null
+    if (recover != null
+        && Adoption.settings(files, ServerKind.NODE).containsKey(Rebuild.READ_ONLY) != rehearses) {
+      throw CliException.conflict(
+          "this machine belongs to %s, and nothing was changed; %s"
+              .formatted(rehearses ? "a rebuilt cluster" : "a rehearsal", MachineFiles.START_OVER));
+    }
+    if (cluster.store != null && !rehearses
         && Adoption.settings(files, ServerKind.NODE).keySet().stream()
             .noneMatch(Set.of("backup.directory", "backup.s3.bucket")::contains)) {
       throw CliException.conflict(
@@ -164,7 +184,12 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       throws IOException, InterruptedException {
     shell.say("Checking this machine...");
     Rebuild rebuild =
-        recover == null ? null : new Rebuild(shell, RecoveryFile.read(recover), backup, at);
+        recover == null ? null : new Rebuild(shell, RecoveryFile.read(recover), backup, at, rehearses);
+    boolean hasDownload = rebuild != null && rebuild.download().isPresent();
+    UsageChecks.check(hasDownload || keyFile == null, "--key-file needs a downloaded --backup");
+    UsageChecks.check(
+        !hasDownload || at == null || at.equals(Rebuild.AT_BACKUP),
+        "--at needs the archive, which a downloaded backup lacks");
     FirstMachine first =
         new FirstMachine(
             shell,
@@ -175,8 +200,9 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     NewRoot newRoot = new NewRoot(files, recoveryFile());
     RootAuthority root = newRoot.choose();
     SharedConfiguration shared = configuration(first, rebuild, root);
+    boolean hasStore = Preflight.hasStore(shared);
     Optional<RestoreCluster> restore =
-        Preflight.hasStore(shared)
+        hasStore
             ? new StoreCheck(shell, files, first.machine()).run(state, shared, rebuild)
             : Optional.empty();
     shell.say("Writing the keys and the configuration...");
@@ -184,26 +210,47 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       newRoot.save(root, shared);
     }
     first.writeFiles(state, shared);
-    state = first.start(state, shared);
+    ScratchStore scratch = new ScratchStore(files);
+    boolean usesScratch = rebuild != null && !hasStore && !state.hasReached(Stage.RESTORED);
+    if (usesScratch) {
+      new ServerConfigs(files, first.machine()).writeMembers(scratch.addTo(shared), options.zone, List.of());
+    }
+    state = first.start(state, usesScratch ? scratch.addTo(shared) : shared);
     String user =
         rebuild == null
             ? ADMIN
             : "recovery-"
                 + MachineTokens.id(MachineTokens.digest(state.key().publicBytes())).substring(0, 4);
     Admin admin = signIn(files, first.machine(), user);
-    if (restore.isPresent()) {
+    if (rebuild != null && !state.hasReached(Stage.RESTORED)) {
       if (joinsFirst) {
         printJoins(admin);
         shell.say(
             "Nothing is restored yet. When the machines have joined, repeat this command without --join-first.");
         return;
       }
-      shell.say("Restoring the cluster...");
-      Rebuild.restore(shell, admin, restore.get());
+      if (usesScratch) {
+        scratch.create();
+      }
+      restore(admin, rebuild, restore, hasStore);
       state = state.at(Stage.RESTORED).save(files);
     }
-    if (Preflight.hasStore(shared)) {
-      backUp(admin);
+    if (usesScratch) {
+      first.writeFiles(state, shared);
+      state = first.start(state, shared);
+    }
+    if (rebuild != null && !hasStore) {
+      scratch.delete();
+    }
+    if (rehearses) {
+      summarize(files, first.machine(), user);
+      shell.say(
+          "The rehearsal has changed neither the store nor the recovery file, and this cluster never will. It has production's data and secrets, so erase it when you are done; see \"Start over\" in docs/operating/INSTALL.md");
+      first.finish(state);
+      return;
+    }
+    if (hasStore) {
+      new FirstBackup(shell, admin).run();
     }
     shell.say("Saving the recovery file...");
     RecoveryFile.save(
@@ -215,9 +262,23 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
         .missingRoot(files)
         .ifPresent(shell::say);
     newRoot.finish();
-    summarize(files, first.machine(), user, Preflight.hasStore(shared));
-    printJoins(admin);
+    summarize(files, first.machine(), user);
+    advise(admin, user, hasStore);
     first.finish(state);
+  }
+
+  private void restore(
+      Admin admin, Rebuild rebuild, Optional<RestoreCluster> planned, boolean hasStore)
+      throws IOException {
+    JobInfo job = Rebuild.begun(admin).orElse(null);
+    if (job == null) {
+      job = admin.call(planned.isPresent() ? planned.get() : rebuild.upload(admin, keyFile, hasStore));
+    }
+    shell.say(
+        hasStore && !rehearses
+            ? "Taking over from the old cluster, and restoring it..."
+            : "Restoring the cluster...");
+    rebuild.await(admin, job);
   }
 
   private SharedConfiguration configuration(
@@ -230,14 +291,22 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
                 rebuild == null ? ClusterOptions.newSecrets(root) : rebuild.file().shared()),
             shell);
     first.checkAuthority(shared);
-    RecoveryFile.requireWritable(recoveryFile(), shared);
+    if (!rehearses) {
+      RecoveryFile.requireWritable(recoveryFile(), shared);
+    }
     if (rebuild != null) {
-      UsageChecks.check(
-          Preflight.hasStore(shared),
-          "the recovery file names no backup store; give --backup-store");
+      shared = rebuild.configure(shared, unfinished);
       first.requireSameKeys(cluster.applyTo(rebuild.file().shared(), shell));
-      if (unfinished.isEmpty()) {
-        rebuild.requireGatewaysStopped();
+      for (Path file : Stream.concat(rebuild.download().stream(), Stream.ofNullable(keyFile)).toList()) {
+        if (!Files.isReadable(file) || Files.isDirectory(file)) {
+          throw CliException.notFound("can't read the file " + file);
+        }
+      }
+      if (!Preflight.hasStore(shared)) {
+        UsageChecks.check(!joinsFirst, "--join-first needs a backup store that the machines share");
+        if (unfinished.isEmpty()) {
+          rebuild.requireOldSilent();
+        }
       }
     }
     return shared;
@@ -268,24 +337,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     }
   }
 
-  private void backUp(Admin admin) {
-    shell.say("Making and testing a first backup...");
-    JobWait jobs = new JobWait(shell, admin);
-    // The job of an interrupted command would exclude a new one.
-    admin.call(new ListJobs()).stream().filter(job -> !job.hasEnded()).forEach(jobs::untilEnded);
-    JobInfo made = jobs.requireOk(admin.call(new CreateBackup(Principal.SYSTEM_TENANT)), REPEAT);
-    jobs.requireOk(admin.call(new TryBackup(made.target().substring("backup/".length()))), REPEAT);
-    if (admin.call(new ListBackupSchedules()).stream()
-        .noneMatch(schedule -> schedule.tenant().equals(Principal.SYSTEM_TENANT))) {
-      var unused =
-          admin.call(
-              new ScheduleBackups(
-                  Principal.SYSTEM_TENANT, "0 3 * * *", null, 7, null, null, null, true));
-      shell.say("The cluster makes and tests a backup each night at 3:00 UTC, and keeps seven.");
-    }
-  }
-
-  private void summarize(MachineFiles files, Machine machine, String user, boolean hasStore) {
+  private void summarize(MachineFiles files, Machine machine, String user) {
     shell.say(
         "\nThe cluster serves at %s, with the web UI at /ui/. Clients trust %s."
             .formatted(machine.url(), files.authorities()));
@@ -295,12 +347,23 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     if (!user.equals(ADMIN)) {
       shell.say(
           "The old users and API keys work again. To reset a lost password, run: quorate user password admin --tenant system");
-      shell.say("When you have signed in as one of those users, run: quorate user delete " + user);
     }
+  }
+
+  /** In the order in which the operator can follow it: a token ends with its creator. */
+  private void advise(Admin admin, String user, boolean hasStore) {
     shell.say(RecoveryFile.advice(recoveryFile()));
     if (!hasStore) {
       shell.say(
           "warning: the cluster has no backups, so it can't be rebuilt if its machines are lost; see \"Set up a store\" in docs/operating/BACKUP.md");
+    }
+    printJoins(admin);
+    if (!user.equals(ADMIN)) {
+      shell.say(
+          "\nThis cluster has the secrets of the lost machines. If those may be in other hands, run: quorate cluster rotate-secrets");
+      shell.say(
+          "When the machines have joined, and you have signed in as one of the old users, run: quorate user delete "
+              + user);
     }
   }
 

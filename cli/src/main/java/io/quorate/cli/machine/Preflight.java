@@ -27,7 +27,7 @@ record Preflight(Shell shell, MachineFiles files) {
   static final int CONNECT_TIMEOUT_MS = 3_000;
   private static final long MIN_FREE_BYTES = 2L << 30;
   private static final long MAX_CLOCK_OFFSET_MS = 2_000;
-  private static final String USER = "quorate";
+  static final String USER = "quorate";
 
   /** Rejects a machine with traces of a cluster that these commands have not set up. */
   void requireUnused() throws IOException, InterruptedException {

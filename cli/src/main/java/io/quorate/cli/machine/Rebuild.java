@@ -1,5 +1,12 @@
 package io.quorate.cli.machine;
 
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.Optional;
+import java.util.List;
+import java.nio.file.Path;
+import io.quorate.cli.cluster.BackupTransfer;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.CliException;
 import io.quorate.cli.Shell;
 import io.quorate.cli.cluster.JobWait;
@@ -23,44 +30,91 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps that {@code init --recover} adds to a new cluster.
  *
- * @param namedBackup the operator's choice
+ * @param namedBackup the operator's choice: a backup's id, or the path of a downloaded one
  * @param at the operator's choice of a time; {@link #AT_BACKUP} to use no archive
+ * @param rehearses whether the old cluster, the store and the recovery file are left alone
  */
-record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nullable String at) {
+record Rebuild(
+    Shell shell,
+    RecoveryFile file,
+    @Nullable String namedBackup,
+    @Nullable String at,
+    boolean rehearses) {
   static final String AT_BACKUP = "backup";
+  static final String READ_ONLY = "backup.read_only";
 
   private static final int MAX_NAMED_BACKUPS = 20;
 
-  /** How late a running cluster's next file of the archive may be. */
-  private static final long ARCHIVE_DELAY_MS = 20_000;
-
-  /** Two clusters with one authority and the same API keys would each get a part of the writes. */
-  void requireGatewaysStopped() throws InterruptedException {
-    ClusterTrust trust = ClusterTrust.pinned(file.authority().pin());
-    for (String gateway : file.gateways()) {
-      if (trust.accepts(gateway, Duration.ofSeconds(10))) {
-        throw stillRuns("its gateway responds at " + gateway);
-      }
-    }
+  /** The downloaded backup to restore. A name that can be a backup's id is none. */
+  Optional<Path> download() {
+    return Optional.ofNullable(namedBackup)
+        .filter(name -> !name.matches("[a-z0-9-]+"))
+        .map(Path::of);
   }
 
   /**
-   * The file lacks the machines that have joined later, but their writes to the archive show them.
+   * Completes the new cluster's configuration.
+   *
+   * @param unfinished that of an interrupted command, whose checks are not repeated
    */
-  void requireArchiveStopped(StoreSummary before, SharedConfiguration shared, Preflight preflight)
+  SharedConfiguration configure(
+      SharedConfiguration given, Optional<SharedConfiguration> unfinished) {
+    if (unfinished.isPresent() && unfinished.get().containsSettings(READ_ONLY) != rehearses) {
+      throw CliException.conflict(
+          "the rebuild on this machine has begun %s --rehearse, so repeat it that way; %s"
+              .formatted(rehearses ? "without" : "with", MachineFiles.START_OVER));
+    }
+    SharedConfiguration.Builder shared = given.toBuilder().removeSettings(READ_ONLY);
+    if (rehearses) {
+      shared.putSettings(READ_ONLY, "true");
+    }
+    if (rehearses && download().isPresent()) {
+      shared.removeSettings("backup.directory").removeSettings("backup.s3.bucket");
+    }
+    if (!Preflight.hasStore(shared.build())) {
+      UsageChecks.check(
+          download().isPresent(),
+          "the recovery file names no backup store; give --backup-store, or a downloaded backup as --backup");
+      shared.removeSettings("backup.archive_interval_ms");
+    }
+    return shared.build();
+  }
+
+  /** Two clusters with one authority and the same API keys would each get a part of the writes. */
+  void requireOldStopped(StoreSummary store, SharedConfiguration shared, OldCluster.Store reader)
       throws IOException, InterruptedException {
-    String clusterId = choose(before, "").clusterId();
-    long endMs = before.archivedUntilMs().getOrDefault(clusterId, 0L);
-    long periodMs = archiveIntervalMs(shared, "1m") + ARCHIVE_DELAY_MS;
-    long waitMs = Math.min(periodMs, endMs + periodMs - System.currentTimeMillis());
-    if (waitMs > 0) {
+    if (rehearses) {
+      return;
+    }
+    Set<String> origins = new TreeSet<>();
+    if (download().isPresent()) {
+      // Only a node can read the file's origin, so it may be any cluster with these keys.
+      store
+          .servers()
+          .forEach(
+              (clusterId, servers) -> {
+                if (servers.unknownKeyId() == null) {
+                  origins.add(clusterId);
+                }
+              });
+    } else {
+      BackupInfo backup = choose(store, "");
+      BackupInfo.Upload upload = backup.upload();
+      origins.add(upload == null ? backup.clusterId() : upload.clusterId());
+    }
+    if (!file.isProvisional()) {
+      origins.add(file.clusterId());
+    }
+    new OldCluster(shell, file, archiveIntervalMs(shared, "1m"))
+        .requireStopped(origins, store, reader);
+  }
+
+  /** Without a store, only the recovery file knows the old cluster. */
+  void requireOldSilent() {
+    if (!rehearses) {
+      new OldCluster(shell, file, 0).requireSilent(List.of());
       shell.say(
-          "The old cluster was running a moment ago. Its archive must stay unchanged for %s more seconds."
-              .formatted(waitMs / 1_000 + 1));
-      TimeUnit.MILLISECONDS.sleep(waitMs);
-      if (preflight.readStore(shared).archivedUntilMs().getOrDefault(clusterId, 0L) > endMs) {
-        throw stillRuns("it writes to the backup store");
-      }
+          "warning: without a backup store, nothing stops the old cluster. Make sure that none of its machines starts again.");
     }
   }
 
@@ -79,11 +133,18 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
         .collect(Collectors.joining());
   }
 
-  private static CliException stillRuns(String evidence) {
-    return CliException.conflict(
-        "the old cluster still runs: "
-            + evidence
-            + ". Replace its lost machines with quorate machine token --replace, or stop all its servers before you rebuild it");
+  private RestoreCluster request(String backupId, @Nullable String time, boolean takesOver) {
+    return takesOver
+        ? new RestoreCluster(
+            backupId, time, JobInfo.HIGH, true, file.isProvisional() ? null : file.clusterId())
+        : new RestoreCluster(backupId, time, JobInfo.HIGH);
+  }
+
+  /** Uploads the downloaded backup, and returns its restore. */
+  RestoreCluster upload(Admin admin, @Nullable Path keyFile, boolean hasStore) throws IOException {
+    shell.say("Uploading the backup...");
+    BackupInfo backup = new BackupTransfer(shell, admin, keyFile).upload(download().orElseThrow());
+    return request(backup.backupId(), null, hasStore);
   }
 
   /**
@@ -93,8 +154,14 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
    */
   RestoreCluster plan(StoreSummary store, String newClusterId) {
     BackupInfo backup = choose(store, newClusterId);
+    if (namedBackup == null && !store.underRetiredKeys().isEmpty()) {
+      shell.say(
+          "warning: newer backups are passed over, because they are not under the current backup key, and may be forged. To trust one, name it with --backup: "
+              + String.join(
+                  ", ", store.underRetiredKeys().stream().limit(MAX_NAMED_BACKUPS).toList()));
+    }
     if (at != null) {
-      return new RestoreCluster(backup.backupId(), at.equals(AT_BACKUP) ? null : at, JobInfo.HIGH);
+      return request(backup.backupId(), at.equals(AT_BACKUP) ? null : at, !rehearses);
     }
     boolean hasArchive =
         store.archivedUntilMs().getOrDefault(backup.clusterId(), 0L)
@@ -111,7 +178,7 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
               + backup.createdAt()
               + ", so later writes are not restored");
     }
-    return new RestoreCluster(backup.backupId(), hasArchive ? "latest" : null, JobInfo.HIGH);
+    return request(backup.backupId(), hasArchive ? "latest" : null, !rehearses);
   }
 
   private BackupInfo choose(StoreSummary store, String newClusterId) {
@@ -121,13 +188,13 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
             .filter(
                 backup ->
                     namedBackup == null
-                        ? backup.upload() == null
+                        ? backup.upload() == null && !store.underRetiredKeys().contains(backup.backupId())
                         : backup.backupId().equals(namedBackup))
             .max(Comparator.comparing(backup -> Instant.parse(backup.createdAt())))
             .orElseThrow(
                 () ->
                     CliException.notFound(
-                        "the store has no cluster backup%s; if the store has moved, give --backup-store"
+                        "the store has no cluster backup%s; if the store has moved, give --backup-store, and if it is lost, give a downloaded backup as --backup ./FILE"
                                 .formatted(namedBackup == null ? "" : " " + namedBackup)
                             + newestBackups(store)));
     if (namedBackup == null && !chosen.clusterId().equals(file.clusterId())) {
@@ -145,13 +212,14 @@ record Rebuild(Shell shell, RecoveryFile file, @Nullable String namedBackup, @Nu
     return chosen;
   }
 
-  /** Runs a restore, or follows the one that an interrupted command has begun. */
-  static void restore(Shell shell, Admin admin, RestoreCluster request) {
-    JobInfo begun =
-        admin.call(new ListRestores()).stream()
-            .filter(job -> !job.trial() && (!job.hasEnded() || job.state().equals("ok")))
-            .findFirst()
-            .orElseGet(() -> admin.call(request));
+  /** The restore that an interrupted command has begun, unless it has failed. */
+  static Optional<JobInfo> begun(Admin admin) {
+    return admin.call(new ListRestores()).stream()
+        .filter(job -> !job.trial() && (!job.hasEnded() || job.state().equals("ok")))
+        .findFirst();
+  }
+
+  void await(Admin admin, JobInfo begun) {
     JobInfo ended =
         new JobWait(shell, admin)
             .requireOk(

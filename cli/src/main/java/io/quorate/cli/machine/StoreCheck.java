@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the backup store before {@code init} changes the machine, with a configuration of its own.
  */
 record StoreCheck(Shell shell, MachineFiles files, Machine machine) {
-  /** Returns the restore that a rebuild still has to run. */
+  /** Returns the restore of a backup in the store that a rebuild still has to run. */
   Optional<RestoreCluster> run(
       MachineState state, SharedConfiguration shared, @Nullable Rebuild rebuild)
       throws IOException, InterruptedException {
@@ -34,13 +34,13 @@ record StoreCheck(Shell shell, MachineFiles files, Machine machine) {
       StoreSummary store = preflight.readStore(shared);
       if (!files.hasData()) {
         if (rebuild != null) {
-          rebuild.requireArchiveStopped(store, shared, preflight);
+          rebuild.requireOldStopped(store, shared, () -> preflight.readStore(shared));
         } else if (store.hasBackups()) {
           throw CliException.conflict(
               "the store has backups of another cluster; choose another prefix or directory, or rebuild that cluster with --recover");
         }
       }
-      return rebuild == null || state.hasReached(MachineState.Stage.RESTORED)
+      return rebuild == null || rebuild.download().isPresent() || state.hasReached(MachineState.Stage.RESTORED)
           ? Optional.empty()
           : Optional.of(rebuild.plan(store, state.clusterId()));
     } finally {

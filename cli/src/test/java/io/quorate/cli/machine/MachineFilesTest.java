@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.proto.error.ErrorCode;
+import java.util.Optional;
+import java.util.ArrayList;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.quorate.cli.Shell;
@@ -231,13 +234,76 @@ final class MachineFilesTest {
 
     StoreSummary store = new StoreSummary(stored, true, Map.of("old", Long.MAX_VALUE));
 
-    assertThatThrownBy(() -> new Rebuild(shell, file, null, null).plan(store, ""))
+    assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false).plan(store, ""))
         .hasMessageContaining("add --backup c");
-    assertThat(new Rebuild(shell, file, "c", null).plan(store, ""))
-        .isEqualTo(new RestoreCluster("c", null, "high"));
-    assertThat(new Rebuild(shell, file, null, null).plan(store, "rebuilt"))
+    assertThat(new Rebuild(shell, file, "c", null, false).plan(store, ""))
+        .isEqualTo(new RestoreCluster("c", null, "high", true, "old"));
+    assertThat(new Rebuild(shell, file, null, null, false).plan(store, "rebuilt"))
         .as("the archive counts, although the file is from before it was on")
-        .isEqualTo(new RestoreCluster("b", "latest", "high"));
+        .isEqualTo(new RestoreCluster("b", "latest", "high", true, "old"));
+  }
+
+  @Test
+  void aRebuildPassesOverBackupsUnderARetiredKeyUnlessOneIsNamed() throws IOException {
+    RecoveryFile file =
+        RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
+    List<BackupInfo> stored = List.of(backup("forged", "old", 2021), backup("a", "old", 2020));
+    StoreSummary store =
+        new StoreSummary(stored, true, Map.of(), List.of("forged"), Map.of(), Map.of());
+
+    assertThat(new Rebuild(shell, file, null, null, false).plan(store, "").backup()).isEqualTo("a");
+    assertThat(new Rebuild(shell, file, "forged", null, false).plan(store, "").backup())
+        .isEqualTo("forged");
+  }
+
+  @Test
+  void aRebuildNeedsTheKeyOfALaterClusterToo() throws IOException {
+    RecoveryFile file =
+        RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
+    StoreSummary store =
+        new StoreSummary(
+            List.of(backup("a", "old", 2020)),
+            true,
+            Map.of(),
+            List.of(),
+            Map.of("rebuilt", new StoreSummary.Servers(0, List.of(), "00ff")),
+            Map.of("old", List.of("rebuilt")));
+
+    assertThatThrownBy(
+            () ->
+                new Rebuild(shell, file, null, null, false)
+                    .requireOldStopped(store, file.shared(), () -> store))
+        .hasMessageContaining("cluster rebuilt has used the backup key 00ff");
+  }
+
+  @Test
+  void aBegunRehearsalDoesNotBecomeARebuild() throws IOException {
+    RecoveryFile file =
+        RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
+    SharedConfiguration begun =
+        new Rebuild(shell, file, "./a", null, true).configure(file.shared(), Optional.empty());
+
+    assertThatThrownBy(
+            () -> new Rebuild(shell, file, "./a", null, false).configure(begun, Optional.of(begun)))
+        .hasMessageContaining("has begun with --rehearse");
+  }
+
+  @Test
+  void theFirstBackupWaitsForAJobThatHasBegunAfterTheListing() {
+    List<String> steps = new ArrayList<>();
+
+    String begun =
+        FirstBackup.afterOthers(
+            () -> steps.add("wait"),
+            () -> {
+              if (steps.size() == 1) {
+                throw ErrorCode.CHANGE_IN_PROGRESS.error("job 7 is a backup of tenant system");
+              }
+              return "job 8";
+            });
+
+    assertThat(begun).isEqualTo("job 8");
+    assertThat(steps).containsExactly("wait", "wait");
   }
 
   @Test
@@ -251,10 +317,10 @@ final class MachineFilesTest {
                     .replace("prod", "1m")));
     StoreSummary store = new StoreSummary(List.of(backup("a", "old", 2020)), true, Map.of());
 
-    assertThatThrownBy(() -> new Rebuild(shell, file, null, null).plan(store, ""))
+    assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false).plan(store, ""))
         .hasMessageContaining("--at backup");
-    assertThat(new Rebuild(shell, file, null, Rebuild.AT_BACKUP).plan(store, ""))
-        .isEqualTo(new RestoreCluster("a", null, "high"));
+    assertThat(new Rebuild(shell, file, null, Rebuild.AT_BACKUP, false).plan(store, ""))
+        .isEqualTo(new RestoreCluster("a", null, "high", true, "old"));
   }
 
   @Test

@@ -1,0 +1,141 @@
+package io.quorate.cli.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.Shell;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.backup.StoreSummary;
+import io.quorate.proto.backup.Takeovers;
+import io.quorate.proto.certs.Pem;
+import io.quorate.proto.machine.SharedFile;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Checks that the clusters which a rebuild replaces have stopped. The takeover would stop them too,
+ * but a cluster that still runs has writes that the store lacks, and may be production.
+ *
+ * @param archiveIntervalMs of the old cluster, as far as it is known
+ */
+record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
+  /** How late a running cluster's next file in the store may be. */
+  private static final long DELAY_MS = 20_000;
+
+  private static final Pattern PART = Pattern.compile("[^-]+-(.+)-\\d{12,}\\D.*");
+
+  /** Reads the store again. */
+  interface Store {
+    StoreSummary read() throws IOException, InterruptedException;
+  }
+
+  /** Fails unless these clusters, and all that takeovers connect with them, have stopped. */
+  void requireStopped(Collection<String> origins, StoreSummary before, Store store)
+      throws IOException, InterruptedException {
+    Set<String> lineage = Takeovers.lineage(origins, before.successors());
+    Set<String> addresses = new TreeSet<>();
+    for (String clusterId : lineage) {
+      StoreSummary.Servers servers = before.servers().get(clusterId);
+      if (servers == null) {
+        warnOfUnknownServers(clusterId, before);
+      } else {
+        requireKey(clusterId, servers);
+        addresses.addAll(servers.addresses());
+      }
+    }
+    requireSilent(addresses);
+    long waitMs = lineage.stream().mapToLong(id -> waitMs(id, before)).max().orElse(0);
+    if (waitMs > 0) {
+      shell.say(
+          "The old cluster was running a moment ago. It must not write to the store for %s more seconds."
+              .formatted(waitMs / 1_000 + 1));
+      TimeUnit.MILLISECONDS.sleep(waitMs);
+      StoreSummary after = store.read();
+      if (lineage.stream().anyMatch(id -> lastWriteMs(id, after) != lastWriteMs(id, before))) {
+        throw stillRuns("it writes to the backup store");
+      }
+    }
+  }
+
+  /** Fails if a server responds at one of these addresses, or at a gateway's in the file. */
+  void requireSilent(Collection<String> listed) {
+    Set<String> addresses = new LinkedHashSet<>(file.gateways());
+    addresses.addAll(listed);
+    Optional<String> survivor = probe().firstResponding(addresses);
+    if (survivor.isPresent()) {
+      throw stillRuns(
+          "its %s responds at %s"
+              .formatted(
+                  file.gateways().contains(survivor.get()) ? "gateway" : "server", survivor.get()));
+    }
+  }
+
+  private ServerProbe probe() {
+    String authorities = file.files().getOrDefault(SharedFile.AUTHORITIES.fileName(), "");
+    try {
+      return new ServerProbe(Pem.certificates(authorities.getBytes(UTF_8)));
+    } catch (CertificateException e) {
+      throw CliException.error("the recovery file's ca.pem is damaged: " + e.getMessage());
+    }
+  }
+
+  /** The old cluster would ignore a takeover under the file's keys. */
+  private static void requireKey(String clusterId, StoreSummary.Servers servers) {
+    if (servers.unknownKeyId() != null) {
+      throw CliException.conflict(
+          ("the recovery file is out of date: cluster %s has used the backup key %s, which the file lacks. Use the newest recovery file."
+                  + " If that is lost, erase all old machines, delete %s/%1$s.servers in the store, and name an earlier --backup")
+              .formatted(clusterId, servers.unknownKeyId(), Takeovers.DIRECTORY));
+    }
+  }
+
+  /** The names of a backup's parts show which nodes have written them. */
+  private void warnOfUnknownServers(String clusterId, StoreSummary store) {
+    List<String> nodes =
+        store.clusterBackups().stream()
+            .filter(backup -> backup.clusterId().equals(clusterId))
+            .flatMap(backup -> backup.parts().stream())
+            .map(BackupInfo.Part::file)
+            .map(PART::matcher)
+            .filter(Matcher::matches)
+            .map(part -> part.group(1))
+            .distinct()
+            .sorted()
+            .toList();
+    shell.say(
+        "warning: the store has no list of the servers of cluster %s, and a takeover does not stop release 0.7.0 or earlier. Make sure that none of its machines starts again%s."
+            .formatted(clusterId, nodes.isEmpty() ? "" : ", such as " + String.join(", ", nodes)));
+  }
+
+  private long waitMs(String clusterId, StoreSummary store) {
+    long periodMs =
+        DELAY_MS
+            + (store.servers().containsKey(clusterId)
+                ? Takeovers.HEARTBEAT_INTERVAL.toMillis()
+                : archiveIntervalMs);
+    return Math.min(
+        periodMs, lastWriteMs(clusterId, store) + periodMs - System.currentTimeMillis());
+  }
+
+  /** A cluster without a heartbeat shows only in its archive. */
+  private static long lastWriteMs(String clusterId, StoreSummary store) {
+    StoreSummary.Servers servers = store.servers().get(clusterId);
+    return servers != null ? servers.atMs() : store.archivedUntilMs().getOrDefault(clusterId, 0L);
+  }
+
+  private static CliException stillRuns(String evidence) {
+    return CliException.conflict(
+        "the old cluster still runs: "
+            + evidence
+            + ". Replace its lost machines with quorate machine token --replace, or stop all its servers before you rebuild it. To practise beside it, add --rehearse");
+  }
+}

@@ -1,0 +1,134 @@
+package io.quorate.system.acceptance.start;
+
+import static io.quorate.system.harness.LocalMachines.options;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.LocalMachines;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
+import io.quorate.system.harness.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code init --recover} beside, after and without the old cluster and its store. */
+@SlowTest
+@Tag(Suite.BACKUP)
+final class RebuildIT {
+  private static final String STOP = "systemctl stop quorate-node quorate-gateway";
+  private static final String RECOVER = "quorate init --recover recovery.json";
+  private static final String LOGIN =
+      "quorate login https://127.0.0.1:%s --ca etc/quorate/ca.pem --user admin --password-file ../a/etc/quorate/admin.password";
+
+  @TempDir Path home;
+  private LocalMachines machines;
+  private final String ofA = options("a");
+  private final String ofB = options("b");
+
+  @BeforeEach
+  void createCluster() throws Exception {
+    machines = new LocalMachines(home, "a", "b", "c");
+    Path store = Files.createDirectory(home.resolve("store"));
+    // --backup-store rejects temporary directories, which a real service can't reach.
+    on("a", "quorate init --groups 1 --set backup.directory=" + store + ofA).orFail();
+    on("a", "quorate kv put greeting hello; cp quorate-recovery.json ../b/recovery.json").orFail();
+    on("a", "id=$(quorate backup create --cluster --json | grep -o 'system-[0-9][0-9a-z-]*' | head -1)"
+            + " && quorate backup download $id ../b/night.qbackup")
+        .orFail();
+  }
+
+  @AfterEach
+  void stopServers() throws Exception {
+    machines.stop();
+  }
+
+  @Test
+  void aRebuildFindsASurvivorThatTheFileLacksAndThenStopsTheOldCluster() throws Exception {
+    String ofC = options("c");
+    on("c", on("a", "quorate machine token --role gateway").orFail().out().strip() + ofC).orFail();
+    on("a", STOP).orFail();
+    assertThat(on("b", RECOVER + ofB).err()).contains("server responds at 127.0.0.1:" + port(ofC));
+    on("c", STOP).orFail();
+
+    String output = on("b", RECOVER + ofB + " 2>&1").orFail().out();
+
+    assertThat(output).containsSubsequence("quorate join", "rotate-secrets", "quorate user delete");
+    assertThat(greeting("b", ofB)).isEqualTo("hello");
+    on("a", "systemctl start quorate-node quorate-gateway").orFail();
+    Await.untilTrue("the old cluster's answer", () -> put("a").contains("cluster_replaced"));
+    on("a", LOGIN.formatted(port(ofA)) + " --tenant system").orFail();
+    String health = on("a", "quorate cluster health").out();
+    assertThat(health).contains("undo-takeover");
+    assertThat(on("a", "quorate tenant create late").err()).contains("cluster_replaced");
+    assertThat(on("a", "curl -s --cacert etc/quorate/ca.pem https://127.0.0.1:%s/readyz".formatted(port(ofA))).out())
+        .contains("takeover failed", "not ready");
+    on("a", LOGIN.formatted(port(ofA))).orFail();
+    assertThat(on("a", "quorate kv get greeting --stale").out()).contains("hello");
+
+    on("b", STOP).orFail();
+    on("a", LOGIN.formatted(port(ofA)) + " --tenant system").orFail();
+    String successor = health.replaceFirst("(?s).*undo-takeover\\s+([0-9a-f-]{36}).*", "$1");
+    on("a", "quorate cluster undo-takeover --yes " + successor).orFail();
+    assertThat(on("a", "quorate audit list").out()).contains("takeover.undo");
+    on("a", LOGIN.formatted(port(ofA))).orFail();
+    Await.untilTrue("a write", () -> put("a").isEmpty());
+  }
+
+  @Test
+  void aRehearsalLeavesTheStoreAndTheFileAsTheyAre() throws Exception {
+    // Production runs on, but elsewhere, so that only the rehearsal could change this store.
+    on("a", "cp -a ../store ../copy").orFail();
+    String state = "find ../copy recovery.json -printf '%p %T@\\n' -type f -exec sha256sum {} + | sort";
+    String before = on("b", state).orFail().out();
+    String rebuild = RECOVER + " --set backup.directory=" + home.resolve("copy") + ofB;
+    assertThat(on("b", rebuild).err()).contains("its gateway responds");
+
+    on("b", rebuild + " --rehearse --set backup.archive_interval_ms=1s").orFail();
+
+    assertThat(on("b", "quorate backup create --cluster").err()).contains("backup.read_only");
+    String backup = "$(ls ../copy | grep -m 1 ^system-)";
+    assertThat(on("b", "quorate backup delete --yes " + backup).err()).contains("backup.read_only");
+    assertThat(on("b", rebuild).err()).contains("belongs to a rehearsal");
+    assertThat(greeting("b", ofB)).isEqualTo("hello");
+    assertThat(put("b")).isEmpty();
+    on("b", STOP).orFail();
+    assertThat(on("b", state).orFail().out()).isEqualTo(before);
+  }
+
+  @Test
+  void aDownloadedBackupRebuildsAClusterWithoutAnyStore() throws Exception {
+    on("a", STOP + "; rm -r ../store").orFail();
+
+    on("b", RECOVER + " --backup ./night.qbackup --set backup.directory=" + ofB).orFail();
+
+    assertThat(greeting("b", ofB)).isEqualTo("hello");
+    assertThat(home.resolve("b/var/lib/quorate/rebuild-store")).doesNotExist();
+    assertThat(home.resolve("b/recovery.json")).content().doesNotContain("backup.directory");
+  }
+
+  private String greeting(String machine, String options) throws Exception {
+    on(machine, LOGIN.formatted(port(options))).orFail();
+    return on(machine, "quorate kv get greeting").orFail().out().strip();
+  }
+
+  /** The error of a put; empty if it has succeeded. */
+  private String put(String machine) throws Exception {
+    Command.Ended put = on(machine, "quorate kv put owner " + machine);
+    return put.exitCode() == 0 ? "" : put.err();
+  }
+
+  private static String port(String options) {
+    return options.replaceFirst(".* --port (\\d+).*", "$1");
+  }
+
+  private Command.Ended on(String machine, String command)
+      throws IOException, InterruptedException {
+    return machines.on(machine, command);
+  }
+}
