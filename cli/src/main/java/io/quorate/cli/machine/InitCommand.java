@@ -1,24 +1,17 @@
 package io.quorate.cli.machine;
 
-import java.util.stream.Stream;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.UsageChecks;
-import io.quorate.cli.cluster.JobWait;
 import io.quorate.cli.context.SavedSessions;
 import io.quorate.cli.machine.MachineState.Origin;
 import io.quorate.cli.machine.MachineState.Stage;
 import io.quorate.client.Admin;
-import io.quorate.client.admin.BackupRequests.CreateBackup;
-import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
-import io.quorate.client.admin.BackupRequests.ScheduleBackups;
-import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MachineRequests.CreateMachineToken;
-import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.proto.access.Principal;
@@ -37,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -170,7 +164,8 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
           "this machine belongs to %s, and nothing was changed; %s"
               .formatted(rehearses ? "a rebuilt cluster" : "a rehearsal", MachineFiles.START_OVER));
     }
-    if (cluster.store != null && !rehearses
+    if (cluster.store != null
+        && !rehearses
         && Adoption.settings(files, ServerKind.NODE).keySet().stream()
             .noneMatch(Set.of("backup.directory", "backup.s3.bucket")::contains)) {
       throw CliException.conflict(
@@ -184,7 +179,9 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       throws IOException, InterruptedException {
     shell.say("Checking this machine...");
     Rebuild rebuild =
-        recover == null ? null : new Rebuild(shell, RecoveryFile.read(recover), backup, at, rehearses);
+        recover == null
+            ? null
+            : new Rebuild(shell, RecoveryFile.read(recover), backup, at, rehearses);
     boolean hasDownload = rebuild != null && rebuild.download().isPresent();
     UsageChecks.check(hasDownload || keyFile == null, "--key-file needs a downloaded --backup");
     UsageChecks.check(
@@ -213,7 +210,8 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     ScratchStore scratch = new ScratchStore(files);
     boolean usesScratch = rebuild != null && !hasStore && !state.hasReached(Stage.RESTORED);
     if (usesScratch) {
-      new ServerConfigs(files, first.machine()).writeMembers(scratch.addTo(shared), options.zone, List.of());
+      new ServerConfigs(files, first.machine())
+          .writeMembers(scratch.addTo(shared), options.zone, List.of());
     }
     state = first.start(state, usesScratch ? scratch.addTo(shared) : shared);
     String user =
@@ -272,7 +270,9 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       throws IOException {
     JobInfo job = Rebuild.begun(admin).orElse(null);
     if (job == null) {
-      job = admin.call(planned.isPresent() ? planned.get() : rebuild.upload(admin, keyFile, hasStore));
+      job =
+          admin.call(
+              planned.isPresent() ? planned.get() : rebuild.upload(admin, keyFile, hasStore));
     }
     shell.say(
         hasStore && !rehearses
@@ -297,7 +297,8 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     if (rebuild != null) {
       shared = rebuild.configure(shared, unfinished);
       first.requireSameKeys(cluster.applyTo(rebuild.file().shared(), shell));
-      for (Path file : Stream.concat(rebuild.download().stream(), Stream.ofNullable(keyFile)).toList()) {
+      for (Path file :
+          Stream.concat(rebuild.download().stream(), Stream.ofNullable(keyFile)).toList()) {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
           throw CliException.notFound("can't read the file " + file);
         }

@@ -2,6 +2,12 @@ package io.quorate.cli.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.security.cert.X509Certificate;
 import io.quorate.cli.CliException;
 import io.quorate.cli.Shell;
 import io.quorate.client.admin.BackupInfo;
@@ -31,6 +37,7 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
   /** How late a running cluster's next file in the store may be. */
   private static final long DELAY_MS = 20_000;
 
+  private static final int PROBE_THREADS = 64;
   private static final Pattern PART = Pattern.compile("[^-]+-(.+)-\\d{12,}\\D.*");
 
   /** Reads the store again. */
@@ -70,7 +77,7 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
   void requireSilent(Collection<String> listed) {
     Set<String> addresses = new LinkedHashSet<>(file.gateways());
     addresses.addAll(listed);
-    Optional<String> survivor = probe().firstResponding(addresses);
+    Optional<String> survivor = firstResponding(addresses, authorities());
     if (survivor.isPresent()) {
       throw stillRuns(
           "its %s responds at %s"
@@ -79,10 +86,30 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
     }
   }
 
-  private ServerProbe probe() {
+  /** Somebody else's program at a reused address does not count. */
+  private static Optional<String> firstResponding(
+      Set<String> addresses, List<X509Certificate> authorities) {
+    ExecutorService threads = Executors.newFixedThreadPool(PROBE_THREADS);
+    try {
+      Map<String, CompletableFuture<ServerProbe>> probes = new LinkedHashMap<>();
+      for (String address : addresses) {
+        probes.put(
+            address,
+            CompletableFuture.supplyAsync(() -> ServerProbe.at(address, authorities), threads));
+      }
+      return probes.entrySet().stream()
+          .filter(probe -> !probe.getValue().join().machine().isEmpty())
+          .map(Map.Entry::getKey)
+          .findFirst();
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private List<X509Certificate> authorities() {
     String authorities = file.files().getOrDefault(SharedFile.AUTHORITIES.fileName(), "");
     try {
-      return new ServerProbe(Pem.certificates(authorities.getBytes(UTF_8)));
+      return Pem.certificates(authorities.getBytes(UTF_8));
     } catch (CertificateException e) {
       throw CliException.error("the recovery file's ca.pem is damaged: " + e.getMessage());
     }

@@ -1,14 +1,9 @@
 package io.quorate.cli.machine;
 
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.Optional;
-import java.util.List;
-import java.nio.file.Path;
-import io.quorate.cli.cluster.BackupTransfer;
-import io.quorate.cli.UsageChecks;
 import io.quorate.cli.CliException;
 import io.quorate.cli.Shell;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.cluster.BackupTransfer;
 import io.quorate.cli.cluster.JobWait;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupInfo;
@@ -19,11 +14,14 @@ import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.proto.backup.StoreSummary;
 import io.quorate.proto.time.TimeSpan;
 import java.io.IOException;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -188,7 +186,8 @@ record Rebuild(
             .filter(
                 backup ->
                     namedBackup == null
-                        ? backup.upload() == null && !store.underRetiredKeys().contains(backup.backupId())
+                        ? backup.upload() == null
+                            && !store.underRetiredKeys().contains(backup.backupId())
                         : backup.backupId().equals(namedBackup))
             .max(Comparator.comparing(backup -> Instant.parse(backup.createdAt())))
             .orElseThrow(

@@ -40,7 +40,9 @@ record StoreCheck(Shell shell, MachineFiles files, Machine machine) {
               "the store has backups of another cluster; choose another prefix or directory, or rebuild that cluster with --recover");
         }
       }
-      return rebuild == null || rebuild.download().isPresent() || state.hasReached(MachineState.Stage.RESTORED)
+      return rebuild == null
+              || rebuild.download().isPresent()
+              || state.hasReached(MachineState.Stage.RESTORED)
           ? Optional.empty()
           : Optional.of(rebuild.plan(store, state.clusterId()));
     } finally {

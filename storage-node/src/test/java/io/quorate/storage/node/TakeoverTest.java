@@ -84,8 +84,12 @@ final class TakeoverTest {
   @Test
   void aRunningClusterStopsWithinTheWindowAndItsSuccessorHasItsLastWrite() throws Exception {
     String backupId = operator.run(backUp()).getBackup().getBackupId();
-    // One process can run only one node of each name.
-    old.stop("n1");
+    // New leaders archive at once, and then not for ten minutes. This process can run only one n1.
+    operator.put("archived");
+    old.stopAll();
+    old.start("n2");
+    old.start("n3");
+    old.awaitReady();
     try (TestCluster next = cluster("new", 1).sharing(old)) {
       next.startAndAwaitReady();
       ClusterOperator rebuilt = new ClusterOperator(next);
@@ -158,7 +162,8 @@ final class TakeoverTest {
     old.start("n1");
     old.awaitReady();
     operator.put("after");
-    TestCluster.eventually(20_000, "deletion", () -> assertThat(files(key).successors()).hasSize(0));
+    TestCluster.eventually(
+        20_000, "deletion", () -> assertThat(files(key).successors()).hasSize(0));
   }
 
   @Test

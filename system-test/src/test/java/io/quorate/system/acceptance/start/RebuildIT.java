@@ -3,11 +3,11 @@ package io.quorate.system.acceptance.start;
 import static io.quorate.system.harness.LocalMachines.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.LocalMachines;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
-import io.quorate.system.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +38,10 @@ final class RebuildIT {
     // --backup-store rejects temporary directories, which a real service can't reach.
     on("a", "quorate init --groups 1 --set backup.directory=" + store + ofA).orFail();
     on("a", "quorate kv put greeting hello; cp quorate-recovery.json ../b/recovery.json").orFail();
-    on("a", "id=$(quorate backup create --cluster --json | grep -o 'system-[0-9][0-9a-z-]*' | head -1)"
-            + " && quorate backup download $id ../b/night.qbackup")
+    on(
+            "a",
+            "id=$(quorate backup create --cluster --json | grep -o 'system-[0-9][0-9a-z-]*' | head -1)"
+                + " && quorate backup download $id ../b/night.qbackup")
         .orFail();
   }
 
@@ -66,7 +68,12 @@ final class RebuildIT {
     String health = on("a", "quorate cluster health").out();
     assertThat(health).contains("undo-takeover");
     assertThat(on("a", "quorate tenant create late").err()).contains("cluster_replaced");
-    assertThat(on("a", "curl -s --cacert etc/quorate/ca.pem https://127.0.0.1:%s/readyz".formatted(port(ofA))).out())
+    assertThat(
+            on(
+                    "a",
+                    "curl -s --cacert etc/quorate/ca.pem https://127.0.0.1:%s/readyz"
+                        .formatted(port(ofA)))
+                .out())
         .contains("takeover failed", "not ready");
     on("a", LOGIN.formatted(port(ofA))).orFail();
     assertThat(on("a", "quorate kv get greeting --stale").out()).contains("hello");
@@ -84,7 +91,8 @@ final class RebuildIT {
   void aRehearsalLeavesTheStoreAndTheFileAsTheyAre() throws Exception {
     // Production runs on, but elsewhere, so that only the rehearsal could change this store.
     on("a", "cp -a ../store ../copy").orFail();
-    String state = "find ../copy recovery.json -printf '%p %T@\\n' -type f -exec sha256sum {} + | sort";
+    String state =
+        "find ../copy recovery.json -printf '%p %T@\\n' -type f -exec sha256sum {} + | sort";
     String before = on("b", state).orFail().out();
     String rebuild = RECOVER + " --set backup.directory=" + home.resolve("copy") + ofB;
     assertThat(on("b", rebuild).err()).contains("its gateway responds");
