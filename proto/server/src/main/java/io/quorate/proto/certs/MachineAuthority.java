@@ -42,7 +42,9 @@ public record MachineAuthority(Signer.Signed signer, AuthorityChain chain) {
       List<X509Certificate> all = Pem.certificates(bundle.getBytes(UTF_8));
       Optional<X509Certificate> own =
           all.stream()
-              .filter(certificate -> certificate.getBasicConstraints() >= 0)
+              .filter(
+                  certificate ->
+                      certificate.getBasicConstraints() >= 0 || certificate.getVersion() < 3)
               .filter(certificate -> MachineSignatures.isPair(certificate.getPublicKey(), key))
               .max(AuthorityChain.BY_EXPIRY);
       if (own.isPresent()) {
