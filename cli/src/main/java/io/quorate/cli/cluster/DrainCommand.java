@@ -6,7 +6,6 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.GroupPlan;
 import io.quorate.client.admin.MemberRequests.DrainNode;
-import io.quorate.client.admin.MemberRequests.RemoveNode;
 import io.quorate.client.admin.MembershipPlan;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -81,7 +80,7 @@ abstract class DrainCommand extends RemovalCommand {
       header = "Move all replicas of a node to other nodes, and remove it from the cluster.",
       description = {
         "The same as drain and remove-node, one after the other. The other nodes reject the node from",
-        "then on."
+        "then on. If init or join has set up its machine, that machine's gateway stops serving too."
       },
       footer = {"  quorate cluster decommission n3 --dry-run", "  quorate cluster decommission n3"})
   static final class Decommission extends DrainCommand {
@@ -110,8 +109,7 @@ abstract class DrainCommand extends RemovalCommand {
       }
       int drained = super.call();
       if (drained == ExitCode.OK && !dryRun) {
-        var unused = admin().call(new RemoveNode(node));
-        shell.say(node + " is removed");
+        NodeRemoval.run(shell, admin(), node);
       }
       return drained;
     }

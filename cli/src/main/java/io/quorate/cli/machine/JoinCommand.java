@@ -84,7 +84,14 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
       shell.say("Checking this machine...");
       MachineState state = plan(files, token, tokenId, earlier);
       MachineClient client = new MachineClient(ClusterTrust.pinned(token.getPin()), state);
-      state = state.knowing(check(files, token, state, client, earlier)).save(files);
+      MachineReply checked = check(files, token, state, client, earlier);
+      if (checked.getKeyRemoved()) {
+        // The servers of a removed machine don't recover, and a copy of its key may exist.
+        ServerUnits.stopAll();
+        state = state.withNewKey();
+        client = new MachineClient(ClusterTrust.pinned(token.getPin()), state);
+      }
+      state = state.knowing(checked).save(files);
       shell.say("Fetching the certificates and the secrets...");
       MachineReply cluster = fetch(files, token, state, client);
       state = state.knowing(cluster).save(files);

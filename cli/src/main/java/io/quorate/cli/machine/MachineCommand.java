@@ -6,6 +6,7 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
+import io.quorate.cli.cluster.NodeRemoval;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
@@ -17,6 +18,7 @@ import io.quorate.client.admin.MachineRequests.ListMachines;
 import io.quorate.client.admin.MachineRequests.RemoveMachine;
 import io.quorate.client.admin.MachineRequests.RevokeMachineToken;
 import io.quorate.client.admin.MachineTokenInfo;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.certs.RootAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,9 +139,11 @@ public final class MachineCommand extends CommandGroup {
 
   @Command(
       name = "remove",
-      header = "Stop renewing a machine's certificates.",
-      description =
-          "For a machine with a node, run quorate cluster decommission, which includes this.",
+      header = "Remove a machine, so that the other servers reject it.",
+      description = {
+        "This also ends the session of its join, and revokes all unused tokens. To retire a machine",
+        "with a node, run quorate cluster decommission, which first moves its replicas."
+      },
       footer = "  quorate machine remove h4")
   void remove(
       @Mixin GatewayOptions options,
@@ -150,12 +154,18 @@ public final class MachineCommand extends CommandGroup {
     dryRun.confirm(
         shell,
         confirmation,
-        "The servers of " + name + " will stop working when their certificates expire.",
+        "The cluster will reject the servers of "
+            + name
+            + " at once, and revoke all unused tokens.",
         name);
+    Integer level = admin.cluster().formatLevel();
     MachineInfo removed = admin.call(new RemoveMachine(name));
-    shell.say(
-        "%s is removed. Erase its /etc/quorate, because its certificates stay valid until %s."
-            .formatted(name, removed.certificatesExpireAt()));
+    shell.say(name + " is removed. " + NodeRemoval.ERASE_MACHINE);
+    if (level != null && level < FormatLevel.FLEET.number()) {
+      shell.say(
+          "warning: not all storage nodes are upgraded, so they admit its servers until its certificates expire at "
+              + removed.certificatesExpireAt());
+    }
     if (removed.node() != null) {
       shell.say(
           "warning: its node stays in the cluster until you run: quorate cluster decommission "

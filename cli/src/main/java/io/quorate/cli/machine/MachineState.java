@@ -93,6 +93,11 @@ record MachineState(
     return new MachineState(format, origin, stage, moved, key, tokenId, clusterId, known);
   }
 
+  MachineState withNewKey() {
+    return new MachineState(
+        format, origin, stage, machine, MachineKey.generate(), tokenId, clusterId, gateways);
+  }
+
   MachineState knowing(MachineReply cluster) {
     return new MachineState(
         format,

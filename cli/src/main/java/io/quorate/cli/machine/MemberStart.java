@@ -35,6 +35,11 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
       ServerUnits.systemctl(
           units.isReady(ServerKind.NODE) ? "reload" : "restart", ServerKind.NODE.unit());
     }
+    if (machine.has(ServerKind.GATEWAY)
+        && units.readiness(ServerKind.GATEWAY).contains("[-] cluster failed")) {
+      // It has drained under the name of a removed machine, or it knows another cluster.
+      ServerUnits.systemctl("stop", ServerKind.GATEWAY.unit());
+    }
     files.journal().beforeStart();
     units.start();
     units.enableRenewals();

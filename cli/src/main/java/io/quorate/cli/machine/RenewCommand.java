@@ -68,6 +68,9 @@ final class RenewCommand extends ShellCommand implements Callable<Integer> {
             renews ? certificates.fetch(client, renewal(files), null) : client.status();
         state.knowing(cluster).save(files);
         new ServerConfigs(files, state.machine()).updateSeeds(cluster.getNodesList());
+        if (!cluster.getAdmittedByKey()) {
+          new KeyConfirmation(shell, files, state.machine()).send(client);
+        }
       }
       new ServerUnits(files, state.machine()).adjustTimer();
       shell.say(

@@ -11,6 +11,7 @@ import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.certs.Pem;
+import io.quorate.proto.certs.ProofExtension;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.machine.MachineProofs;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +101,6 @@ record ServerCertificates(MachineFiles files, Machine machine) {
       throws IOException {
     List<String> hosts = hosts(server, furtherHosts);
     KeyPair keys = Signer.newKeys();
-    Optional<MachineProof> proof = proof(server, keys);
     install(
         server,
         keys,
@@ -111,9 +110,7 @@ record ServerCertificates(MachineFiles files, Machine machine) {
             hosts,
             keys.getPublic(),
             Signer.Validity.of(Instant.now(), lifetime),
-            proof.isEmpty()
-                ? new Extension[0]
-                : new Extension[] {MachineProofs.extension(proof.get())}));
+            ProofExtension.of(proof(server, keys).orElse(MachineProof.getDefaultInstance()))));
   }
 
   private void install(ServerKind server, KeyPair keys, String chain) throws IOException {

@@ -80,6 +80,12 @@ final class ServerUnits {
     }
   }
 
+  /** A server's report of its readiness, or why there is none. */
+  String readiness(ServerKind server) throws IOException, InterruptedException {
+    var unused = isReady(server);
+    return lastReadiness;
+  }
+
   boolean isReady(ServerKind server) throws IOException, InterruptedException {
     if (http == null) {
       http = ClusterTrust.of(files.authorities()).newClient();

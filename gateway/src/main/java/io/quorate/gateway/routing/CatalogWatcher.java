@@ -3,6 +3,8 @@ package io.quorate.gateway.routing;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.admission.PeerAdmission;
+import io.quorate.proto.admission.Verdict;
 import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.CatalogDeltas;
 import io.quorate.proto.catalog.CatalogOrder;
@@ -47,6 +49,10 @@ import org.slf4j.LoggerFactory;
 public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private static final Logger log = LoggerFactory.getLogger(CatalogWatcher.class);
 
+  private static final String REMOVED =
+      "this gateway's machine was removed from the cluster. Use another gateway, and stop this one."
+          + " To add the machine again, run quorate join there with a new token";
+
   private static final int MIN_BACKOFF_MS = 50;
   private static final int MAX_BACKOFF_MS = 2_000;
 
@@ -73,6 +79,8 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private final NodeRefusals refusals = new NodeRefusals();
   private volatile @Nullable Published published;
   private volatile boolean streaming;
+  private volatile boolean isRemoved;
+  private final Promise<Void> removal = Promise.promise();
 
   // The fields below are used on the event loop only.
   private @Nullable Attempt attempt;
@@ -124,8 +132,19 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     return now != null && age.isExpired(now.view());
   }
 
-  /** Present, with a remedy, while the only nodes that respond belong to another cluster. */
+  /** Completes when a node says that this gateway's machine was removed. */
+  public Future<Void> removal() {
+    return removal.future();
+  }
+
+  /**
+   * Present, with a remedy, after the {@link #removal}, and while the only nodes that respond
+   * belong to another cluster.
+   */
   public Optional<String> orphaned() {
+    if (isRemoved) {
+      return Optional.of(REMOVED);
+    }
     return refusals.isOrphaned() ? Optional.of(NodeRefusals.ORPHANED) : Optional.empty();
   }
 
@@ -141,8 +160,9 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   @Override
   public void requireUnexpired() {
-    if (refusals.isOrphaned()) {
-      throw ErrorCode.UNAVAILABLE.error(NodeRefusals.ORPHANED);
+    Optional<String> orphaned = orphaned();
+    if (orphaned.isPresent()) {
+      throw ErrorCode.UNAVAILABLE.error(orphaned.get());
     }
     Published now = published;
     if (now != null) {
@@ -214,7 +234,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   private void checkAge() {
     Published known = published;
-    if (known == null) {
+    if (known == null || isRemoved) {
       return;
     }
     boolean isStale = age.ms() > CatalogAge.PROMISED_MS && CatalogAge.isReliableIn(known.view());
@@ -231,8 +251,20 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     }
   }
 
+  private void removed() {
+    if (!isRemoved) {
+      isRemoved = true;
+      stop();
+      log.error("not ready, draining: {}", REMOVED);
+      removal.complete();
+    }
+  }
+
   private void connect() {
     stop();
+    if (isRemoved) {
+      return;
+    }
     rotation.connecting();
     List<HostPort> candidates = candidates();
     if (candidates.isEmpty()) {
@@ -310,10 +342,15 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
     private void receive(GrpcClientResponse<WatchCatalogRequest, CatalogView> response) {
       String nodesCluster = response.headers().get(ClusterIds.HEADER);
-      if (nodesCluster != null) {
+      String verdict = response.headers().get(PeerAdmission.HEADER);
+      if (nodesCluster != null || verdict != null) {
         GrpcTrailers rejection = new GrpcTrailers(response.headers(), response.headers());
         refused(
-            rejection.error(ErrorCode.UNAVAILABLE).detail(), !nodesCluster.equals(ClusterIds.NONE));
+            rejection.error(ErrorCode.UNAVAILABLE).detail(),
+            nodesCluster != null && !nodesCluster.equals(ClusterIds.NONE));
+      }
+      if (Verdict.REMOVED.name().equals(verdict)) {
+        removed();
       }
       response.errorHandler(error -> lost("stream reset: " + error));
       response.exceptionHandler(failure -> lost(failure.getMessage()));
@@ -385,6 +422,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
           (before == null ? TenantDirectory.EMPTY : before.tenants()).next(view);
       RoutingTable table = RoutingTable.of(tenants);
       options.cluster().bind(view.getCluster().getClusterId());
+      options.machines().follow(view);
       published = new Published(view, tenants, table);
     } catch (IllegalArgumentException e) {
       log.error("node {} sent a catalog that can't be used; the old one stays", from, e);

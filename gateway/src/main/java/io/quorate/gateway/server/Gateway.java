@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,9 @@ public final class Gateway {
   private final List<GatewayVerticle> edges = new CopyOnWriteArrayList<>();
   private final HttpServerOptions operatorOptions;
   private final HttpServer operatorServer;
+
+  /** Guarded by this. */
+  private @Nullable Future<Void> undeployed;
 
   /**
    * Wires a gateway; nothing listens yet.
@@ -153,6 +157,7 @@ public final class Gateway {
                     this::edge, new DeploymentOptions().setInstances(config.limits().eventLoops())))
         .recover(e -> PortGuard.notBound("gateway.listen", config.listen(), e))
         .onSuccess(ignored -> shared.settings().listensOn(port()))
+        .onSuccess(ignored -> catalog.removal().onSuccess(removed -> drainAsRemoved()))
         .onSuccess(
             ignored ->
                 log.info(
@@ -210,9 +215,19 @@ public final class Gateway {
         .eventually(catalog::close);
   }
 
-  private Future<Void> undeploy() {
-    List<Future<Void>> stopped = vertx.deploymentIDs().stream().map(vertx::undeploy).toList();
-    return Future.join(stopped).mapEmpty();
+  /** The process keeps running, so that its metrics port says why it does not serve. */
+  private void drainAsRemoved() {
+    health.leave();
+    links.stop();
+    undeploy().onFailure(failure -> log.warn("the clients' ports did not close cleanly", failure));
+  }
+
+  private synchronized Future<Void> undeploy() {
+    if (undeployed == null) {
+      undeployed =
+          Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList()).mapEmpty();
+    }
+    return undeployed;
   }
 
   private GatewayVerticle edge() {

@@ -9,6 +9,7 @@ import io.quorate.gateway.issuer.KubernetesIssuer;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
+import io.quorate.proto.admission.PeerAdmission;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.DiscoverySettings;
@@ -242,7 +243,8 @@ public final class GatewayConfigFile {
         settings.clusterSecret().reveal(),
         Optional.empty(),
         settings.integer("upstream.connect_timeout_ms"),
-        settings.integer("upstream.ping_interval_ms"));
+        settings.integer("upstream.ping_interval_ms"),
+        settings.flag(PeerAdmission.SETTING));
   }
 
   private static GatewayConfig.Limits limits(Settings settings) {

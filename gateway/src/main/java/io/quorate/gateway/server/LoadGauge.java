@@ -23,6 +23,7 @@ record LoadGauge(
         .setMaxConnections(limits.maxConnections())
         .setWatches(metrics.openWatches())
         .setMaxWatches(maxWatches)
+        .setAdmitsUnknownMachines(config.get().upstream().machines().admitsUnknown())
         .setCertificateRefusal(health.certificateRefusal())
         .build();
   }

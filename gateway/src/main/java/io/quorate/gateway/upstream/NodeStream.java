@@ -76,6 +76,10 @@ final class NodeStream {
       open();
       return null;
     }
+    if (open.isGoingAway()) {
+      open.drain("its connection is closing");
+      return null;
+    }
     if (isLarge || !open.ready()) {
       return null;
     }

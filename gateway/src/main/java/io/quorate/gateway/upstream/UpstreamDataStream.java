@@ -1,9 +1,11 @@
 package io.quorate.gateway.upstream;
 
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
+import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -78,6 +80,13 @@ final class UpstreamDataStream {
   /** Whether the node has completed the handshake. */
   boolean greeted() {
     return greeted;
+  }
+
+  /** Whether either side has announced that it closes the connection. */
+  boolean isGoingAway() {
+    Http2ConnectionHandler http2 = NettyChannels.http2(request.connection());
+    return http2 != null
+        && (http2.connection().goAwayReceived() || http2.connection().goAwaySent());
   }
 
   /** Whether no call is in flight. */

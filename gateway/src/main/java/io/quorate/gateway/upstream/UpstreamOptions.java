@@ -1,5 +1,7 @@
 package io.quorate.gateway.upstream;
 
+import io.quorate.proto.admission.MachineList;
+import io.quorate.proto.admission.PeerAdmission;
 import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.NodeConnections;
@@ -28,6 +30,7 @@ import java.util.function.Supplier;
  *     intervals closes it and fails its calls in flight
  * @param relays for the nodes that this gateway can't reach directly
  * @param cluster stated with every call; all options that are derived from these share it
+ * @param machines checks the nodes; it is shared likewise
  */
 public record UpstreamOptions(
     String clusterKey,
@@ -35,7 +38,8 @@ public record UpstreamOptions(
     int connectTimeoutMs,
     int pingIntervalMs,
     Relays relays,
-    ClusterBinding cluster) {
+    ClusterBinding cluster,
+    PeerAdmission machines) {
 
   /** The metadata key of the cluster's credential. */
   private static final String CLUSTER_KEY_HEADER = "quorate-cluster-key";
@@ -45,7 +49,23 @@ public record UpstreamOptions(
 
   public UpstreamOptions(
       String clusterKey, Optional<LiveCredentials> tls, int connectTimeoutMs, int pingIntervalMs) {
-    this(clusterKey, tls, connectTimeoutMs, pingIntervalMs, Relays.NONE, new ClusterBinding());
+    this(clusterKey, tls, connectTimeoutMs, pingIntervalMs, false);
+  }
+
+  public UpstreamOptions(
+      String clusterKey,
+      Optional<LiveCredentials> tls,
+      int connectTimeoutMs,
+      int pingIntervalMs,
+      boolean admitsUnknownMachines) {
+    this(
+        clusterKey,
+        tls,
+        connectTimeoutMs,
+        pingIntervalMs,
+        Relays.NONE,
+        new ClusterBinding(),
+        new PeerAdmission(MachineList.EMPTY, admitsUnknownMachines));
   }
 
   /** Adds the headers by which a node admits a call of this gateway. */
@@ -69,21 +89,23 @@ public record UpstreamOptions(
 
   HttpClient httpClient(Vertx vertx) {
     return new RelayingClient(
-        new ProbedClient(vertx, toHttpClientOptions(), pingIntervalMs), relays);
+        machines.guard(new ProbedClient(vertx, toHttpClientOptions(), pingIntervalMs)), relays);
   }
 
   /** A monitor of the links to these nodes, which are given by their ids. */
   public LinkMonitor linkMonitor(Vertx vertx, Supplier<Map<String, HostPort>> nodes) {
-    return new LinkMonitor(vertx, toHttpClientOptions(), pingIntervalMs, clusterKey, nodes);
+    return new LinkMonitor(
+        vertx, toHttpClientOptions(), pingIntervalMs, clusterKey, nodes, machines::guard);
   }
 
   public UpstreamOptions withRelays(Relays others) {
-    return new UpstreamOptions(clusterKey, tls, connectTimeoutMs, pingIntervalMs, others, cluster);
+    return new UpstreamOptions(
+        clusterKey, tls, connectTimeoutMs, pingIntervalMs, others, cluster, machines);
   }
 
   public UpstreamOptions withTls(Optional<LiveCredentials> credentials) {
     return new UpstreamOptions(
-        clusterKey, credentials, connectTimeoutMs, pingIntervalMs, relays, cluster);
+        clusterKey, credentials, connectTimeoutMs, pingIntervalMs, relays, cluster, machines);
   }
 
   @Override

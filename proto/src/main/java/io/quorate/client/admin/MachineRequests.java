@@ -43,8 +43,9 @@ public interface MachineRequests {
   @RequiredPermission(Permission.MACHINE_MANAGE)
   @AdminRoute(
       value = "DELETE /admin/v1/machines/{machine}",
-      summary = "Stop renewing a machine's certificates",
-      description = "Its current certificates stay valid until they expire.")
+      summary = "Remove a machine, so that the other servers reject it",
+      description =
+          "It also ends the session of its join, and revokes all unused machine tokens and join tokens. 409 if a group would lose its quorum, or if no gateway would remain.")
   record RemoveMachine(@Schema(example = "h1") String machine)
       implements AdminRequest<MachineInfo> {}
 }

@@ -87,7 +87,7 @@ public final class ConnectionProbe {
    * Resets a connection. After an orderly close, the kernel would still deliver the requests in its
    * buffer when the peer is back, long after their callers have given up.
    */
-  static void abort(Channel channel) {
+  public static void abort(Channel channel) {
     if (channel.isOpen()) {
       channel.config().setOption(ChannelOption.SO_LINGER, 0);
       // The handlers of HTTP/2 and TLS would first wait for their writes.

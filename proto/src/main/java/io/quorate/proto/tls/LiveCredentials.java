@@ -96,6 +96,7 @@ public final class LiveCredentials {
   private volatile Optional<X509ExtendedTrustManager> authorities;
   private final TlsProviderChoice providers = new TlsProviderChoice();
   private volatile State state;
+  private volatile X509Certificate certificate;
   private volatile boolean hasBoringSsl;
   private volatile boolean chainSuits;
   private volatile boolean authoritiesSuit;
@@ -127,6 +128,7 @@ public final class LiveCredentials {
     this.inUse = contents;
     this.seen = contents;
     this.state = stateOf(credentials);
+    this.certificate = credentials.certificate();
     this.chainSuits = credentials.chainSuitsBoringSsl();
     this.authoritiesSuit = credentials.authoritiesSuitBoringSsl();
   }
@@ -226,6 +228,11 @@ public final class LiveCredentials {
     return Collections.max(
         List.of(
             stateOf(credentials).issuedAt(), credentials.certificate().getNotBefore().toInstant()));
+  }
+
+  /** The process's own certificate, as its next handshake shows it. */
+  public X509Certificate certificate() {
+    return certificate;
   }
 
   public State state() {
@@ -340,6 +347,7 @@ public final class LiveCredentials {
     authorities = credentials.trust();
     inUse = next;
     state = stateOf(credentials);
+    certificate = credentials.certificate();
     servers.forEach(
         (server, options) ->
             server

@@ -2,6 +2,7 @@ package io.quorate.storage.node;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RaftHello;
+import io.quorate.proto.admission.PeerAdmission;
 import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
@@ -20,6 +21,7 @@ import io.quorate.storage.data.raft.transport.RaftTransport;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.config.NodeAccess;
 import io.quorate.storage.platform.identity.ClusterKey;
+import io.quorate.storage.platform.identity.MachineListFile;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.platform.identity.PeerIdentities;
 import io.vertx.core.Vertx;
@@ -32,6 +34,7 @@ import java.util.Set;
 final class NetworkWiring {
   private static final int LINK_PING_INTERVAL_MS = 1_000;
 
+  final PeerAdmission machines;
   final NodeDiscovery discovery;
   final NodeAddresses addresses;
   final LinkMonitor links;
@@ -45,6 +48,7 @@ final class NetworkWiring {
 
   NetworkWiring(ProcessWiring process) {
     this.process = process;
+    this.machines = followMachines(process);
     this.discovery =
         new NodeDiscovery(
             process.vertx,
@@ -64,10 +68,23 @@ final class NetworkWiring {
             clientOptions(),
             LINK_PING_INTERVAL_MS,
             process.config.cluster().secret().reveal(),
-            addresses::othersInCatalog);
+            addresses::othersInCatalog,
+            machines::guard);
     this.calls = new PeerCalls(process.vertx, newClient(), addresses::of);
     process.everySecond("ending long polls of the status", 1, longPolls::tick);
     ProcessMeters.bindLinks(process.registry, links);
+  }
+
+  private static PeerAdmission followMachines(ProcessWiring process) {
+    MachineListFile file = new MachineListFile(process.directory.path());
+    PeerAdmission machines =
+        new PeerAdmission(
+            file.read(),
+            Boolean.parseBoolean(process.config.settings().get(PeerAdmission.SETTING)));
+    var unused = process.feed.subscribe(machines::follow);
+    process.saveEverySecond(
+        "saving the list of machines", () -> file.saveIfChanged(machines.list()));
+    return machines;
   }
 
   /** The client of a command that runs beside a node, with that node's credentials. */
@@ -78,7 +95,8 @@ final class NetworkWiring {
   }
 
   HttpClient newDirectClient() {
-    return new ProbedClient(process.vertx, clientOptions(), NodeConnections.PING_INTERVAL_MS);
+    return machines.guard(
+        new ProbedClient(process.vertx, clientOptions(), NodeConnections.PING_INTERVAL_MS));
   }
 
   PeerClient newClient() {
@@ -120,7 +138,8 @@ final class NetworkWiring {
         new ClusterKey(process.config.cluster().secret().reveal()),
         peers::refusal,
         addresses::of,
-        clientOptions());
+        clientOptions(),
+        machines::guard);
   }
 
   private RaftHello hello(NodeIdentity identity) {

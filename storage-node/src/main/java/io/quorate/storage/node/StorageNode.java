@@ -165,6 +165,7 @@ public final class StorageNode {
         server
             .start(
                 new RpcServer.Services(
+                    network.machines,
                     new ClusterAdmission(process::clusterId, controller.founding::waitingFor),
                     internalServices(),
                     new IdentityService(process.directory::identity, controller.founding::describe),

@@ -57,6 +57,23 @@ final class GatewayAssessment {
         .flatMap(observation::statusOf);
   }
 
+  /** The gateways that don't check the nodes' machine keys. */
+  static List<Finding> relaxedAdmission(ClusterObservation observation, List<GroupInfo> groups) {
+    return leader(observation, groups).stream()
+        .flatMap(leader -> leader.getGateways().getGatewaysList().stream())
+        .filter(gateway -> !gateway.hasSilentMs() && gateway.getLoad().getAdmitsUnknownMachines())
+        .map(
+            gateway ->
+                new Finding(
+                    FindingCollector.WARNING,
+                    "admission_relaxed",
+                    gateway.getName(),
+                    "the gateway %s admits nodes whose machine keys it does not know"
+                        .formatted(gateway.getName()),
+                    "When all machines have joined, remove admit_unknown_machines from its settings, and restart it."))
+        .toList();
+  }
+
   /** The gateways that have kept their old certificates and authorities. */
   static List<Finding> refusedFiles(ClusterObservation observation, List<GroupInfo> groups) {
     return leader(observation, groups).stream()

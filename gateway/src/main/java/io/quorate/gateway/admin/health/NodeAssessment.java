@@ -5,6 +5,7 @@ import io.quorate.client.admin.NodeInfo;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.proto.admission.MachineList;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
@@ -102,6 +103,15 @@ final class NodeAssessment {
 
   private static Finding silence(NodeRecord record, ClusterObservation observation) {
     String nodeId = record.getNodeId();
+    if (MachineList.isCutOff(nodeId, observation.catalog())) {
+      return new Finding(
+          FindingCollector.ERROR,
+          "machine_removed",
+          nodeId,
+          "the machine " + nodeId + " was removed, but its node is still a member of the cluster",
+          "Run quorate cluster decommission %s, after another machine has joined if its groups need one. Or let a machine take its place, with a token of: quorate machine token --replace %1$s"
+              .formatted(nodeId));
+    }
     String reason =
         observation.nodes().get(nodeId) instanceof ClusterObservation.NodeAnswer.Silent silent
             ? silent.reason()

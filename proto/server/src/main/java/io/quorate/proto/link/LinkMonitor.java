@@ -8,6 +8,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.SocketAddress;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,18 +74,23 @@ public final class LinkMonitor implements Relays {
    * Creates a monitor that checks nothing yet.
    *
    * @param nodes the addresses of the catalog's nodes by their ids, without this process
+   * @param guard keeps the checks away from nodes that are not admitted
    */
   public LinkMonitor(
       Vertx vertx,
       HttpClientOptions http,
       int pingIntervalMs,
       String clusterKey,
-      Supplier<Map<String, HostPort>> nodes) {
+      Supplier<Map<String, HostPort>> nodes,
+      UnaryOperator<HttpClient> guard) {
     this.context = vertx.getOrCreateContext();
     this.check =
         new LinkCheck(
-            new ProbedClient(
-                vertx, new HttpClientOptions(http).setHttp2KeepAliveTimeout(0), pingIntervalMs),
+            guard.apply(
+                new ProbedClient(
+                    vertx,
+                    new HttpClientOptions(http).setHttp2KeepAliveTimeout(0),
+                    pingIntervalMs)),
             clusterKey);
     this.nodes = nodes;
   }

@@ -9,12 +9,9 @@ import io.quorate.proto.tls.ClusterCertificate;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1OctetString;
-import org.bouncycastle.asn1.DEROctetString;
-import org.bouncycastle.asn1.x509.Extension;
 
 /**
  * The certificate extension that binds a server's key to its machine. The authority can't forge it,
@@ -25,7 +22,7 @@ public final class MachineProofs {
    * Derived from a UUID, below the arc that Microsoft offers for that. Go's clients reject a
    * certificate with the long numbers of the arc 2.25. The last number is the format's version.
    */
-  private static final String OID =
+  public static final String OID =
       "1.2.840.113556.1.8000.2554.27441.50718.11925.19054.41307.9180423.6471338.1";
 
   private MachineProofs() {}
@@ -61,9 +58,9 @@ public final class MachineProofs {
         .concat(ByteString.copyFrom(serverKey.getEncoded()));
   }
 
-  public static Extension extension(MachineProof proof) throws IOException {
-    return Extension.create(
-        new ASN1ObjectIdentifier(OID), false, new DEROctetString(proof.toByteArray()));
+  /** Whether a certificate has a proof, without verifying it. */
+  public static boolean isIn(X509Certificate certificate) {
+    return certificate.getExtensionValue(OID) != null;
   }
 
   /** The public key of a certificate's machine; empty unless it has a valid proof. */
@@ -78,16 +75,17 @@ public final class MachineProofs {
       return Optional.of(MachineProof.parseFrom(unwrap(unwrap(value))))
           .filter(proof -> isValid(proof, server.get(), certificate.getPublicKey()))
           .map(MachineProof::getPublicKey);
-    } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
+    } catch (IOException malformed) {
       return Optional.empty();
     }
   }
 
+  /** The content of an octet string in DER. The signature shows whether it was one. */
   private static byte[] unwrap(byte[] der) throws IOException {
-    ASN1OctetString octets = ASN1OctetString.getInstance(der);
-    if (octets == null) {
-      throw new IOException("the extension is empty");
+    int start = der.length < 2 || der[1] >= 0 ? 2 : 2 + (der[1] & 0x7f);
+    if (start > der.length) {
+      throw new IOException("the extension is cut short");
     }
-    return octets.getOctets();
+    return Arrays.copyOfRange(der, start, der.length);
   }
 }

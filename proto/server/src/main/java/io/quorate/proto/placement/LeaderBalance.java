@@ -3,8 +3,8 @@ package io.quorate.proto.placement;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.admission.MachineList;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.job.Use;
@@ -78,11 +78,14 @@ public final class LeaderBalance {
     return index >= 0 && Math.floorMod(slot, nodeIds.size()) == index;
   }
 
-  /** Nodes in maintenance, and the one that a rolling restart waits for, lead no groups. */
+  /**
+   * Nodes in maintenance or of removed machines, and the one that a rolling restart waits for, lead
+   * no groups.
+   */
   public static Set<String> draining(CatalogView view) {
     Set<String> nodeIds = new HashSet<>(Claims.of(view).names(Use.LEADER_DRAIN));
     view.getNodesList().stream()
-        .filter(NodeRecord::getMaintenance)
+        .filter(node -> node.getMaintenance() || MachineList.isCutOff(node.getNodeId(), view))
         .forEach(node -> nodeIds.add(node.getNodeId()));
 
     return nodeIds;

@@ -73,6 +73,9 @@ public final class Settings {
           LogLevels.LEVEL,
           LogLevels.LEVELS,
           Setting.flag(
+              "admit_unknown_machines",
+              "Whether servers whose machine key this process does not know are admitted, unless they were removed. Only for a server that has missed their joins"),
+          Setting.flag(
               "plaintext",
               "Whether other machines may be served without TLS, in a trusted network"),
           Setting.text(

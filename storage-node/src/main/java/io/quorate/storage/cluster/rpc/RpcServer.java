@@ -1,6 +1,7 @@
 package io.quorate.storage.cluster.rpc;
 
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.quorate.proto.admission.PeerAdmission;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
@@ -91,11 +92,13 @@ public final class RpcServer {
   /**
    * What the port serves.
    *
+   * @param machines checks each server that calls
    * @param internal for the servers that {@code admission} admits
    * @param identity for all other servers
    * @param forUsers the public services
    */
   public record Services(
+      PeerAdmission machines,
       ClusterAdmission admission,
       List<Service> internal,
       Service identity,
@@ -194,8 +197,10 @@ public final class RpcServer {
                 ConnectionKeepAlive.install(connection, KEEP_ALIVE_MS, () -> false);
                 joinWithoutCopies(connection);
                 clientLimits.accept(connection);
+                // A connection without calls must close too.
+                var unused = services.machines().ofCaller(connection);
               },
-              authenticator)
+              new MachineGate(services.machines(), authenticator))
           .onSuccess(bound -> tls.ifPresent(credentials -> credentials.follow(bound, httpOptions)))
           .onSuccess(bound -> boundPort.tryComplete(bound.actualPort()));
     }

@@ -9,7 +9,6 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MachineChange;
 import io.quorate.internal.v1.MachineChanged;
-import io.quorate.internal.v1.MachineProof;
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
@@ -20,12 +19,12 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.certs.CertificateKind;
 import io.quorate.proto.certs.MachineAuthority;
+import io.quorate.proto.certs.ProofExtension;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.machine.MachineProofs;
 import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.machine.TcpProbe;
 import io.quorate.proto.rpc.Methods;
@@ -49,7 +48,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.x509.Extension;
 
 /**
  * {@code quorate.internal.v1.Machines}: verifies a machine's signatures, lets the leader of {@code
@@ -289,7 +287,7 @@ public final class MachineService implements Service {
                 hosts(machine.getNodeAddress(), machine, List.of()),
                 MachineSignatures.publicKey(request.getNodeKey()),
                 validity,
-                extensions(request.getNodeProof())));
+                ProofExtension.of(request.getNodeProof())));
       }
       if (!machine.getGatewayAddress().isEmpty()) {
         reply.setGatewayCertificate(
@@ -299,19 +297,12 @@ public final class MachineService implements Service {
                 hosts(machine.getGatewayAddress(), machine, config.gatewayHosts()),
                 MachineSignatures.publicKey(request.getGatewayKey()),
                 validity,
-                extensions(request.getGatewayProof())));
+                ProofExtension.of(request.getGatewayProof())));
       }
       return reply;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** A machine of release 0.7.0 sends no proof. A wrong one shuts out only its sender. */
-  private static Extension[] extensions(MachineProof proof) throws IOException {
-    return proof.getSignature().isEmpty()
-        ? new Extension[0]
-        : new Extension[] {MachineProofs.extension(proof)};
   }
 
   private static List<String> hosts(String address, MachineRecord machine, List<String> common) {

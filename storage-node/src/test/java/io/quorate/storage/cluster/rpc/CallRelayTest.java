@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -224,7 +225,13 @@ final class CallRelayTest {
 
   private LinkMonitor monitor(Map<String, HostPort> nodes) {
     LinkMonitor links =
-        new LinkMonitor(vertx, NodeConnections.options(5_000), 5_000, "secret", () -> nodes);
+        new LinkMonitor(
+            vertx,
+            NodeConnections.options(5_000),
+            5_000,
+            "secret",
+            () -> nodes,
+            UnaryOperator.identity());
     links.start();
     return links;
   }

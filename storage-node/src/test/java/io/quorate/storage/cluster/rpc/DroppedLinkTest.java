@@ -17,6 +17,7 @@ import io.vertx.core.net.NetSocket;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,7 +79,8 @@ final class DroppedLinkTest {
             tls ? credentials("gateway").client(options) : options,
             5_000,
             "secret",
-            () -> nodes);
+            () -> nodes,
+            UnaryOperator.identity());
     links.start();
     return links;
   }

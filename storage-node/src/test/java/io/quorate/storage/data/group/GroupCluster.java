@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Three nodes in this process with one group: real Raft, real engine, real files. */
@@ -91,7 +92,8 @@ final class GroupCluster implements AutoCloseable {
                   new ClusterKey("secret"),
                   peer -> Optional.empty(),
                   peer -> Stream.ofNullable(addresses.get(peer)).toList(),
-                  RaftTransportOptions.httpClientOptions()),
+                  RaftTransportOptions.httpClientOptions(),
+                  UnaryOperator.identity()),
               log,
               options,
               MemoryBudget.ofHeap(),

@@ -7,6 +7,7 @@ import io.quorate.proto.vertx.VertxGrpc;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpVersion;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     sent to the peer. Called on event loops: must not block
  * @param addressBook a node's addresses, the likeliest first; empty when none is known (yet)
  * @param http options for streams to peers, such as TLS; see {@link #httpClientOptions}
+ * @param guard keeps the streams away from nodes that are not admitted
  */
 public record RaftTransportOptions(
     Vertx vertx,
@@ -34,7 +37,8 @@ public record RaftTransportOptions(
     ClusterKey clusterKey,
     Function<RaftHello, Optional<String>> verifier,
     Function<String, List<SocketAddress>> addressBook,
-    HttpClientOptions http) {
+    HttpClientOptions http,
+    UnaryOperator<HttpClient> guard) {
 
   /** The largest gRPC message that both sides accept. */
   public static final int MAX_MESSAGE_BYTES = 16 << 20;
@@ -86,6 +90,8 @@ public record RaftTransportOptions(
   GrpcClient newClient() {
     // Only this constructor takes both options and an HTTP client.
     return VertxGrpc.client(
-        vertx, MAX_MESSAGE_BYTES, new ProbedClient(vertx, http, NodeConnections.PING_INTERVAL_MS));
+        vertx,
+        MAX_MESSAGE_BYTES,
+        guard.apply(new ProbedClient(vertx, http, NodeConnections.PING_INTERVAL_MS)));
   }
 }

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Nodes n1, n2, … in this process, each with its own server, log and replicas of some groups. */
@@ -90,7 +91,8 @@ final class TestCluster implements AutoCloseable {
                   peer -> Optional.empty(),
                   peer ->
                       Stream.ofNullable(proxies.getOrDefault(peer, addresses.get(peer))).toList(),
-                  RaftTransportOptions.httpClientOptions()),
+                  RaftTransportOptions.httpClientOptions(),
+                  UnaryOperator.identity()),
               log,
               options,
               memory,

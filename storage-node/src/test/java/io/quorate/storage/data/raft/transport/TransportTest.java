@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,7 +77,8 @@ class TransportTest {
                 new ClusterKey(key),
                 peer -> Optional.ofNullable(refusals.get(id + "<" + peer.getNodeId())),
                 peer -> Stream.ofNullable(addresses.get(peer)).toList(),
-                RaftTransportOptions.httpClientOptions()),
+                RaftTransportOptions.httpClientOptions(),
+                UnaryOperator.identity()),
             new EchoListener());
     transports.put(name, transport);
     GrpcServer grpc = server();

@@ -1,4 +1,4 @@
-package io.quorate.gateway.server;
+package io.quorate.proto.rpc;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
  * Announces the shutdown of an HTTP/2 connection one round trip before Vert.x begins it (RFC 9113
  * §6.8). Requests that are on the wire would otherwise fail, and etcd's clients don't retry writes.
  */
-final class GracefulGoAway {
+public final class GracefulGoAway {
   private static final long ROUND_TRIP_MS = 2_000;
 
   private GracefulGoAway() {}
 
   /** Completes when the shutdown can begin; at once for an HTTP/1 connection. */
-  static Future<?> announce(HttpConnection connection) {
+  public static Future<?> announce(HttpConnection connection) {
     Http2ConnectionHandler http2 = NettyChannels.http2(connection);
     if (http2 == null || !NettyChannels.of(connection).isOpen()) {
       return Future.succeededFuture();

@@ -1,0 +1,33 @@
+package io.quorate.proto.admission;
+
+import com.google.protobuf.ByteString;
+import io.quorate.proto.machine.MachineProofs;
+import io.quorate.proto.machine.MachineTokens;
+import io.quorate.proto.tls.ClusterCertificate;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+
+/**
+ * What a server's certificate says about it.
+ *
+ * @param keyDigest of its machine's key; empty if the certificate has no valid proof of one
+ */
+record ServerIdentity(ClusterCertificate subject, ByteString keyDigest) {
+
+  /** Verifies a signature. Empty unless the certificate is that of a node or a gateway. */
+  static Optional<ServerIdentity> of(X509Certificate certificate) {
+    return ClusterCertificate.ofSubject(certificate.getSubjectX500Principal().getName())
+        .map(
+            subject ->
+                new ServerIdentity(
+                    subject,
+                    MachineProofs.machineKey(certificate)
+                        .map(MachineTokens::digest)
+                        .orElse(ByteString.EMPTY)));
+  }
+
+  @Override
+  public String toString() {
+    return subject.kind().unit() + " " + subject.name();
+  }
+}
