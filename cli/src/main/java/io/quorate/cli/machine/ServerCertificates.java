@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.certs.CertificateRow;
 import io.quorate.cli.certs.PemFiles;
 import io.quorate.internal.v1.MachineProof;
 import io.quorate.internal.v1.MachineReply;
@@ -71,6 +72,15 @@ record ServerCertificates(MachineFiles files, Machine machine) {
     }
   }
 
+  private void requireOwnHost(ServerKind server, X509Certificate issued) {
+    List<String> hosts = CertificateRow.hosts(issued);
+    if (!Hosts.contains(hosts, machine.host(server))) {
+      throw CliException.conflict(
+          "the %s's new certificate was not installed, because the cluster knows %s at %s, and not at %s; run: quorate machine move"
+              .formatted(server, machine.name(), String.join(", ", hosts), machine.host(server)));
+    }
+  }
+
   /** Gets new certificates from the cluster; see {@link MachineClient#call} for the authority. */
   MachineReply fetch(
       MachineClient client, MachineRequest.Builder request, @Nullable MachineAuthority authority)
@@ -115,9 +125,10 @@ record ServerCertificates(MachineFiles files, Machine machine) {
 
   private void install(ServerKind server, KeyPair keys, String chain) throws IOException {
     try {
-      ClusterTrust.asServers(files.authorities())
-          .checkServerTrusted(
-              Pem.certificates(chain.getBytes(UTF_8)).toArray(X509Certificate[]::new), "UNKNOWN");
+      X509Certificate[] issued =
+          Pem.certificates(chain.getBytes(UTF_8)).toArray(X509Certificate[]::new);
+      ClusterTrust.asServers(files.authorities()).checkServerTrusted(issued, "UNKNOWN");
+      requireOwnHost(server, issued[0]);
     } catch (CertificateException e) {
       throw new CliException(
           ExitCode.ERROR,

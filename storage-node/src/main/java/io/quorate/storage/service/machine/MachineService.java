@@ -149,7 +149,12 @@ public final class MachineService implements Service {
           certify(signer, decided.getMachine(), request, reply)
               .setShared(authority.shared(!decided.getMachine().getNodeAddress().isEmpty()))
               .setCreator(decided.getCreator());
-      case REGISTER_FIRST, RENEW -> certify(signer, decided.getMachine(), request, reply);
+      case CHECK_MOVE ->
+          reply
+              .getRegisteredBuilder()
+              .setNodeAddress(decided.getMachine().getNodeAddress())
+              .setGatewayAddress(decided.getMachine().getGatewayAddress());
+      case REGISTER_FIRST, RENEW, MOVE -> certify(signer, decided.getMachine(), request, reply);
       // The fingerprint is read first, so that a key that changes meanwhile outdates the file.
       case EXPORT ->
           reply
