@@ -17,7 +17,6 @@ import io.quorate.client.admin.JoinTokenInfo;
 import io.quorate.client.admin.Leadership;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
-import io.quorate.client.admin.MemberRequests.RemoveNode;
 import io.quorate.client.admin.MemberRequests.UpdateNode;
 import io.quorate.client.admin.NodeInfo;
 import java.util.List;
@@ -279,7 +278,7 @@ public final class ClusterCommand extends CommandGroup {
     Admin admin = options.admin();
     if (!dryRun) {
       confirmation.ask(shell, removal(node), node);
-      var unused = admin.call(new RemoveNode(node));
+      NodeRemoval.run(shell, admin, node);
     } else if (admin.node(node).replicas() > 0 || isMember(node, admin.groups())) {
       throw CliException.conflict(
           "%s has replicas: run quorate cluster drain %s first".formatted(node, node));
@@ -297,7 +296,7 @@ public final class ClusterCommand extends CommandGroup {
 
   /** Returns the confirmation warning for the removal of a node. */
   static String removal(String node) {
-    return "This removes %s from the cluster: the other nodes reject it from then on."
+    return "This removes %s from the cluster: the other nodes reject it from then on. If init or join has set up its machine, that machine's gateway stops serving too."
         .formatted(node);
   }
 

@@ -18,6 +18,7 @@ import io.quorate.gateway.admin.cluster.ClusterActions;
 import io.quorate.gateway.admin.cluster.GroupActions;
 import io.quorate.gateway.admin.cluster.JobActions;
 import io.quorate.gateway.admin.cluster.MachineActions;
+import io.quorate.gateway.admin.cluster.MachineDeparture;
 import io.quorate.gateway.admin.cluster.MemberActions;
 import io.quorate.gateway.admin.cluster.MoveActions;
 import io.quorate.gateway.admin.cluster.NodeActions;
@@ -87,7 +88,12 @@ public record AdminRoutes(
     new SettingsActions(catalogs, client, nodes, settings).mount(routes);
     new ClusterActions(client, this::view, this::newestView).mount(routes);
     new NodeActions(client, this::view, this::newestView).mount(routes);
-    new MachineActions(client, new AuthorityCalls(catalogs, nodes), clusterTime).mount(routes);
+    new MachineActions(
+            client,
+            new AuthorityCalls(catalogs, nodes),
+            clusterTime,
+            new MachineDeparture(nodes, this::newestView))
+        .mount(routes);
     GroupActions groups = new GroupActions(catalogs, nodes, this::view);
     groups.mount(routes);
     new SnapshotActions(nodes, groups, clusterTime).mount(routes);

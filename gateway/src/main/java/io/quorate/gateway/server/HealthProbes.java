@@ -4,6 +4,8 @@ import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.proto.backup.Takeovers;
 import io.quorate.proto.link.LinkMonitor;
+import io.quorate.proto.machine.MachineProofs;
+import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.RejectedServers.Rejection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -94,6 +96,13 @@ final class HealthProbes {
       line(text, "catalog_age", !catalog.stale());
       line(text, "sign_in", loopsWithoutSignIn.get() == 0 && catalogReplies);
       line(text, "serving", !leaving);
+      if (certificates
+          .upstream()
+          .map(LiveCredentials::certificate)
+          .filter(MachineProofs::isIn)
+          .isPresent()) {
+        line(text, "machine_key", true);
+      }
       if (showsAddresses) {
         links
             .problems()

@@ -78,9 +78,7 @@ final class NetworkWiring {
   private static PeerAdmission followMachines(ProcessWiring process) {
     MachineListFile file = new MachineListFile(process.directory.path());
     PeerAdmission machines =
-        new PeerAdmission(
-            file.read(),
-            Boolean.parseBoolean(process.config.settings().get(PeerAdmission.SETTING)));
+        new PeerAdmission(file.read(), process.config.cluster().admitsUnknownMachines());
     var unused = process.feed.subscribe(machines::follow);
     process.saveEverySecond(
         "saving the list of machines", () -> file.saveIfChanged(machines.list()));

@@ -124,7 +124,12 @@ final class StatusWiring {
         "probing reads", 1, () -> probes.probe(replicas.serving().map(Group::replica).toList()));
     Impairments impairments = watchImpairments(process, local);
     NodeFindings findings =
-        new NodeFindings(process.directory::identity, process.feed, local.disk, process.tls);
+        new NodeFindings(
+            process.directory::identity,
+            process.feed,
+            local.disk,
+            process.tls,
+            network.machines.admitsUnknown());
     this.service =
         new StatusService(
             process.vertx.createSharedWorkerExecutor("status", STATUS_THREADS),

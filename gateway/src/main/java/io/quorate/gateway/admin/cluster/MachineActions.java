@@ -29,12 +29,16 @@ import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Actions on machines and their tokens. One per event loop. */
 public record MachineActions(
-    CatalogClient client, AuthorityCalls authorities, InstantSource clusterTime) {
+    CatalogClient client,
+    AuthorityCalls authorities,
+    InstantSource clusterTime,
+    MachineDeparture departure) {
   /** Enough to survive the loss of two, and few enough for a token to be copied by hand. */
   private static final int GATEWAYS_IN_TOKEN = 3;
 
@@ -72,7 +76,15 @@ public record MachineActions(
     routes.serve(
         RemoveMachine.class,
         call ->
-            change(call, MachineChange.newBuilder().setRemove(call.request().machine()))
+            departure
+                .prepare(List.of(call.request().machine()))
+                .compose(
+                    down ->
+                        change(
+                            call,
+                            MachineChange.newBuilder()
+                                .setRemove(call.request().machine())
+                                .addAllDownNodes(down)))
                 .map(changed -> info(changed.getMachine())));
   }
 

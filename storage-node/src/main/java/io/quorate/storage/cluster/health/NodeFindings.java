@@ -19,7 +19,8 @@ public record NodeFindings(
     Supplier<NodeIdentity> identity,
     CatalogFeed feed,
     NodeDisks disk,
-    Optional<LiveCredentials> tls) {
+    Optional<LiveCredentials> tls,
+    boolean admitsUnknownMachines) {
 
   /** Adds the findings, and the facts that they are based on, to the node's status. */
   public void addTo(NodeStatus.Builder status) {
@@ -37,6 +38,13 @@ public record NodeFindings(
     tls.ifPresent(credentials -> checkCertificate(credentials.state(), findings));
     replacedDirectory().ifPresent(findings::add);
     staleCatalog().ifPresent(findings::add);
+    if (admitsUnknownMachines) {
+      findings.add(
+          Findings.warning(
+              "admission_relaxed",
+              "This node admits servers whose machine keys it does not know.",
+              "When it has caught up, remove admit_unknown_machines from its settings, and restart it."));
+    }
     return findings;
   }
 

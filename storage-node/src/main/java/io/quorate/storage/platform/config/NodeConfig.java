@@ -55,7 +55,11 @@ public record NodeConfig(
    * @param maxCatalogAgeMs above which direct clients are rejected; 0: no limit
    */
   public record Cluster(
-      String name, Secret secret, MasterKeySource masterKeys, long maxCatalogAgeMs) {
+      String name,
+      Secret secret,
+      MasterKeySource masterKeys,
+      long maxCatalogAgeMs,
+      boolean admitsUnknownMachines) {
     public Cluster {
       requireName("cluster.name", name);
     }

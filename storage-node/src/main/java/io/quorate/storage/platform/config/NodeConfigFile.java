@@ -1,5 +1,6 @@
 package io.quorate.storage.platform.config;
 
+import io.quorate.proto.admission.PeerAdmission;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.DiscoverySettings;
@@ -246,7 +247,8 @@ public final class NodeConfigFile {
             settings.required("cluster.name"),
             settings.clusterSecret(),
             masterKeys,
-            settings.maxCatalogAgeMs()),
+            settings.maxCatalogAgeMs(),
+            settings.flag(PeerAdmission.SETTING)),
         new NodeConfig.Node(
             id,
             settings.path("node.data_dir"),

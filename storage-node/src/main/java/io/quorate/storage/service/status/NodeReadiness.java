@@ -2,7 +2,10 @@ package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.proto.admission.MachineList;
+import io.quorate.proto.admission.Verdict;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.machine.MachineProofs;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.Readiness;
@@ -81,12 +84,18 @@ public final class NodeReadiness {
     }
     replay(checks);
     view.ifPresent(known -> membership(known, checks));
+    if (view.filter(known -> MachineList.isCutOff(identity.get().nodeId(), known)).isPresent()) {
+      checks.add(new Check("machine", false, Verdict.REMOVED.reason()));
+    }
     if (view.isEmpty() && identity.get().isReplaced()) {
       checks.add(new Check("member", false, replaced(identity.get())));
     }
     view.ifPresent(known -> replicas(known, checks));
     // Always passes: a problem with the next certificate is only reported.
     tls.ifPresent(credentials -> checks.add(new Check("certificate", true, detail(credentials))));
+    if (tls.map(LiveCredentials::certificate).filter(MachineProofs::isIn).isPresent()) {
+      checks.add(new Check("machine_key", true, "in the certificate"));
+    }
     return new Readiness(checks, linkProblems.get());
   }
 

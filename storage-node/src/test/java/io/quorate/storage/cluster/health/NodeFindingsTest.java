@@ -33,7 +33,7 @@ class NodeFindingsTest {
     NodeDisks disk = NodeDisks.of(Path.of("/proc"), Optional.empty(), Runnable::run);
     disk.refresh();
     NodeFindings findings =
-        new NodeFindings(() -> identity, new CatalogFeed(), disk, Optional.empty());
+        new NodeFindings(() -> identity, new CatalogFeed(), disk, Optional.empty(), false);
     assertThat(findings.current()).hasSize(1);
     assertThat(findings.current().get(0).getRemedy()).contains((20 << 20) + " free bytes");
   }
