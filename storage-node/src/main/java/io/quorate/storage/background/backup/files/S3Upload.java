@@ -33,6 +33,7 @@ final class S3Upload extends NewFile {
   private final ByteWriter part = new ByteWriter(1 << 16);
   private final List<CompletedPart> parts = new ArrayList<>();
   private @Nullable String uploadId;
+  private long sentBytes;
 
   S3Upload(S3Connection connection, String key) {
     this.connection = connection;
@@ -77,6 +78,7 @@ final class S3Upload extends NewFile {
             .build();
     String tag = connection.call(key, s3 -> s3.uploadPart(request, body()).eTag());
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+    sentBytes += part.size();
     part.clear();
   }
 
@@ -91,17 +93,38 @@ final class S3Upload extends NewFile {
       return;
     }
     sendPart();
-    var unused =
-        connection.call(
-            key,
-            s3 ->
-                s3.completeMultipartUpload(
-                    c ->
-                        c.bucket(bucket)
-                            .key(key)
-                            .uploadId(id)
-                            .multipartUpload(m -> m.parts(parts))));
+    try {
+      var unused =
+          connection.call(
+              key,
+              s3 ->
+                  s3.completeMultipartUpload(
+                      c ->
+                          c.bucket(bucket)
+                              .key(key)
+                              .uploadId(id)
+                              .multipartUpload(m -> m.parts(parts))));
+    } catch (NoSuchFileException noSuchUpload) {
+      // After a lost response, the SDK repeats the completion, which some stores have forgotten.
+      if (!isStored()) {
+        throw new IOException(
+            connection.url(key) + ": the upload was aborted before its end", noSuchUpload);
+      }
+    }
     uploadId = null;
+  }
+
+  /** No two writers use one name for files that are large enough for parts. */
+  private boolean isStored() throws IOException {
+    String bucket = connection.bucket();
+    try {
+      return connection
+              .call(key, s3 -> s3.headObject(h -> h.bucket(bucket).key(key)))
+              .contentLength()
+          == sentBytes;
+    } catch (NoSuchFileException absent) {
+      return false;
+    }
   }
 
   @Override

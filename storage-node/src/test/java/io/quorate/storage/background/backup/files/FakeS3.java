@@ -53,6 +53,12 @@ public final class FakeS3 implements AutoCloseable {
   /** This many of the next uploads are not read, and downloads stop after their first byte. */
   public final AtomicInteger stalls = new AtomicInteger();
 
+  /** This many of the next completions take effect, but respond with an error. */
+  public final AtomicInteger lostCompletions = new AtomicInteger();
+
+  /** Whether uploads are aborted just before their completion. */
+  public volatile boolean abortsUploads;
+
   private final NavigableMap<String, Upload> uploads = new ConcurrentSkipListMap<>();
   private final AtomicInteger uploadIds = new AtomicInteger(1_000);
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -108,6 +114,10 @@ public final class FakeS3 implements AutoCloseable {
       }
       case "DELETE" -> delete(call, key, query);
       case "HEAD" -> {
+        if (!objects.containsKey(key)) {
+          reply(call, 404, "");
+          return;
+        }
         call.getResponseHeaders().set("Content-Length", "" + objects.get(key).length);
         reply(call, 200, "");
       }
@@ -146,6 +156,11 @@ public final class FakeS3 implements AutoCloseable {
 
   private void complete(HttpExchange call, String uploadId) throws IOException {
     Upload upload = uploads.get(uploadId);
+    if (upload == null || abortsUploads) {
+      uploads.remove(uploadId);
+      fail(call, 404, "NoSuchUpload");
+      return;
+    }
     List<byte[]> parts = new ArrayList<>(upload.parts().values());
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
     for (int i = 0; i < parts.size(); i++) {
@@ -158,6 +173,10 @@ public final class FakeS3 implements AutoCloseable {
     }
     objects.put(upload.key(), whole.toByteArray());
     uploads.remove(uploadId);
+    if (lostCompletions.getAndDecrement() > 0) {
+      fail(call, 500, "InternalError");
+      return;
+    }
     reply(call, 200, xml("Result", xml("Key", upload.key())));
   }
 

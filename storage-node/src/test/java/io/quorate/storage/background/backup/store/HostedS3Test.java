@@ -1,6 +1,7 @@
 package io.quorate.storage.background.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.background.backup.files.FakeS3;
 import io.quorate.storage.background.backup.files.S3Files;
@@ -68,6 +69,24 @@ class HostedS3Test {
     write("part", content);
 
     assertThat(Arrays.mismatch(s3.objects.get("backup/part"), content)).isEqualTo(-1);
+  }
+
+  @Test
+  void anUploadWhoseCompletionIsRepeatedSucceeds() throws IOException {
+    s3.lostCompletions.set(1);
+
+    write("part", random((16 << 20) + 1));
+
+    assertThat(files.size("backup", "part")).isEqualTo((16 << 20) + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backup/part", "backup/other"})
+  void anAbortedUploadFailsWhateverObjectsExist(String existing) {
+    s3.objects.put(existing, random(1));
+    s3.abortsUploads = true;
+
+    assertThatThrownBy(() -> write("part", random((16 << 20) + 1))).hasMessageContaining("aborted");
   }
 
   @Test
