@@ -14,6 +14,7 @@ import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.LinkMonitor;
+import io.quorate.proto.settings.KeyFileGuard;
 import io.quorate.proto.settings.LiveConfig;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +46,10 @@ import org.slf4j.LoggerFactory;
 public final class Gateway {
   private static final Logger log = LoggerFactory.getLogger(Gateway.class);
 
+  private static final long KEY_FILE_CHECK_MS = 2_000;
+
   private final Vertx vertx;
+  private final KeyFileGuard keyFiles;
   private final GatewayConfig config;
   private final List<RouteModule> operatorRoutes;
   private final Certificates certificates;
@@ -97,6 +102,11 @@ public final class Gateway {
     ClusterClock clock = ClusterClock.ofSystem();
     modules.metrics().clock(clock);
     modules.metrics().reloads(live::rejection);
+    this.keyFiles =
+        new KeyFileGuard(
+            live,
+            config.auth().masterKeys(),
+            () -> catalog.loaded() ? Optional.of(catalog.current()) : Optional.empty());
     ClientCapacity capacity = config.limits().capacity();
     PortGuard guard =
         new PortGuard(
@@ -135,6 +145,7 @@ public final class Gateway {
 
   public Future<Void> start() {
     catalog.start();
+    var unused = vertx.setPeriodic(KEY_FILE_CHECK_MS, timer -> keyFiles.tick());
     links.start();
     return new PortGuard(PortGuard.Bounds.OPERATORS)
         .listen(operatorServer, connection -> {}, operatorRouter())

@@ -5,8 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +21,8 @@ public final class LiveFile<T> implements Supplier<T> {
 
   private final Path file;
   private final Function<byte[], T> parser;
-  private FileTime readAt;
+  private @Nullable FileTime readAt;
+  private @Nullable String failure;
   private T content;
 
   private LiveFile(Path file, Function<byte[], T> parser) throws IOException {
@@ -49,13 +52,40 @@ public final class LiveFile<T> implements Supplier<T> {
       if (!changedAt.equals(readAt)) {
         // A failed read is retried: correcting a file's permissions does not change this time.
         byte[] bytes = Files.readAllBytes(file);
+        FileTime wasReadAt = readAt;
         readAt = changedAt;
         content = parser.apply(bytes);
-        log.info("file reloaded file={}", file);
+        if (wasReadAt != null || failure != null) {
+          log.info("file reloaded file={}", file);
+        }
+        failure = null;
       }
-    } catch (IOException | RuntimeException e) {
-      log.warn("reload failed, keeping the previous content file={} error={}", file, e.toString());
+    } catch (IOException e) {
+      // The file may come back with its old time.
+      readAt = null;
+      fail(e);
+    } catch (RuntimeException e) {
+      fail(e);
     }
     return content;
+  }
+
+  private void fail(Exception cause) {
+    String reason = cause.toString();
+    if (!reason.equals(failure)) {
+      log.warn("reload failed, keeping the previous content file={} error={}", file, reason);
+    }
+    failure = reason;
+  }
+
+  /** Makes the next access read the file, even if its time has not changed. */
+  public synchronized void invalidate() {
+    readAt = null;
+  }
+
+  /** Why the file's current content is not in use; empty if it is. */
+  public synchronized Optional<String> failure() {
+    var unused = get();
+    return Optional.ofNullable(failure);
   }
 }

@@ -46,12 +46,14 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
   private final Source<T> source;
   private final List<Consumer<T>> checks = new CopyOnWriteArrayList<>();
   private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> afterReload = new CopyOnWriteArrayList<>();
   private final LogLevels logLevels = new LogLevels();
   private final ReentrantLock lock = new ReentrantLock();
 
   private volatile Loaded<T> running;
   private volatile List<Change> needsRestart = List.of();
   private volatile String rejection = "";
+  private volatile Supplier<String> keyFileRejection = () -> "";
 
   private LiveConfig(Source<T> source) {
     this.source = source;
@@ -102,14 +104,25 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
     listeners.add(listener);
   }
 
-  /** Why the last reload has rejected the file; empty if it has not. */
+  /** Adds an action that follows each accepted reload, also one without a change. */
+  void afterReload(Runnable action) {
+    afterReload.add(action);
+  }
+
+  /** Adds why a key file is rejected, or else an empty text, to {@link #rejection}. */
+  void alsoReject(Supplier<String> reason) {
+    keyFileRejection = reason;
+  }
+
+  /** Why the last reload has rejected the file, or why a key file is rejected; otherwise empty. */
   public String rejection() {
-    return rejection;
+    String reason = rejection;
+    return reason.isEmpty() ? keyFileRejection.get() : reason;
   }
 
   public SettingsReport handle(SettingsRequest.Action action) {
     return switch (action) {
-      case SHOW -> report(rejection);
+      case SHOW -> report(rejection());
       case CHECK -> exclusively(false);
       case RELOAD -> exclusively(true);
       case UNRECOGNIZED -> report("this server's release does not know the requested action");
@@ -165,6 +178,7 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
         logLevels.apply(next.logLevels());
         listeners.forEach(listener -> listener.accept(config));
       }
+      afterReload.forEach(Runnable::run);
       LOG.atLevel(needsRestart.isEmpty() ? Level.INFO : Level.WARN)
           .log("settings reloaded {}", changes);
     }

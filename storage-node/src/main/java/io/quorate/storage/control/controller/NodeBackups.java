@@ -9,8 +9,11 @@ import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.clock.ClusterClock;
+import io.quorate.proto.settings.KeyFileGuard;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.StoreProbe;
 import io.quorate.storage.background.backup.survey.StoreSurvey;
 import io.quorate.storage.background.cut.Cuts;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
@@ -27,6 +30,7 @@ import io.quorate.storage.control.job.backup.BackupStoreMonitor;
 import io.quorate.storage.control.job.backup.BackupSurveyor;
 import io.quorate.storage.control.job.backup.BackupTestSteps;
 import io.quorate.storage.control.job.backup.BackupWitness;
+import io.quorate.storage.control.job.backup.InventoryKeeper;
 import io.quorate.storage.control.job.backup.OriginGossip;
 import io.quorate.storage.control.job.backup.RestorePreviews;
 import io.quorate.storage.control.job.backup.RestoreStart;
@@ -46,12 +50,11 @@ import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * A node's part in backups and reverts, as the rest of the node uses it: the steps of jobs, the
- * archiver of changes, and the monitor of the backup store. The tick methods are for one thread
- * each.
+ * archiver of changes, the monitor of the backup store, and the guard of the key files. The tick
+ * methods are for one thread each.
  */
 public final class NodeBackups {
   private final BackupStore store;
@@ -65,6 +68,7 @@ public final class NodeBackups {
   private final PauseKeeper pauses;
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
+  private final KeyFileGuard keyFiles;
   private final CopyOrigin origin;
   private final ClusterClock clock;
   private final OriginGossip gossip;
@@ -81,7 +85,7 @@ public final class NodeBackups {
    * @param restores limits restores and reverts, which have no rate setting of their own
    */
   public NodeBackups(
-      Supplier<NodeConfig> config,
+      LiveConfig<NodeConfig> config,
       CopyOrigin origin,
       NodeTakeovers takeovers,
       ClusterClock clock,
@@ -114,6 +118,11 @@ public final class NodeBackups {
             stopping,
             clock::nowMs);
     this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
+    this.keyFiles = new KeyFileGuard(config, config.get().cluster().masterKeys(), feed::current);
+    StoreProbe probe = new StoreProbe(store);
+    keyFiles.add(
+        () -> config.get().backup().keys(),
+        keyIds -> probe.neededAmong(keyIds, config.get().backup(), true));
     RestoreStart restoreStart = new RestoreStart(store, catalog, archiver, recordCutSoon);
     this.previews = new RestorePreviews(nodeId, restoreStart, groups, feed, pageCalls, restores);
     BackupCopier copier =
@@ -159,6 +168,7 @@ public final class NodeBackups {
   private void follow(CatalogView view) {
     BackupStoreRecord adopted = view.getCluster().getBackupStore();
     store.expect(adopted.getStoreId());
+    store.trust(InventoryKeeper.trust(view));
     if (adopted.hasKeys()) {
       store.acceptKeys(adopted.getKeys().getKeyIdsList());
     }
@@ -206,6 +216,7 @@ public final class NodeBackups {
 
   public void tickStoreMonitor() {
     monitor.tick();
+    keyFiles.tick();
     surveyor.tick();
   }
 

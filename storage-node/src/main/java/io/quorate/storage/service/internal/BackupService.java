@@ -7,7 +7,6 @@ import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.BackupWorks;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.background.backup.store.BackupStore;
@@ -60,12 +59,12 @@ public record BackupService(BackupStore store, CatalogFeed feed) implements Serv
     return message(List.of(backup));
   }
 
-  /** Of a damaged backup, only the id is known. */
+  /** Of a backup that is damaged or whose key is missing, only the id is known. */
   private BackupInfo readOrDamaged(String backupId) {
     try {
       return checkedStore().read(backupId);
     } catch (QuorateException e) {
-      if (e.code() != ErrorCode.BACKUP_DAMAGED) {
+      if (!BackupStore.isUnreadable(e)) {
         throw e;
       }
       String createdAt = Instant.EPOCH.toString();

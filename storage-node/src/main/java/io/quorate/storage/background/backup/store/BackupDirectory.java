@@ -7,17 +7,22 @@ import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.BackupFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +31,12 @@ import java.util.regex.Pattern;
  * sha256sum --check}, and {@code manifest.json}. The manifest is written last; without it there is
  * no backup. Methods block.
  */
-record BackupDirectory(BackupFiles files, String backupId) {
+record BackupDirectory(BackupFiles files, String backupId, Authenticator authenticator) {
+  /** Fails unless a manifest is to be believed. */
+  interface Authenticator {
+    void require(Manifest manifest) throws IOException;
+  }
+
   static final String MANIFEST = "manifest.json";
   private static final String SUMS = "SHA256SUMS";
   static final Pattern PART = Pattern.compile("[a-z0-9][a-z0-9-]{0,127}\\.qsnap");
@@ -38,9 +48,11 @@ record BackupDirectory(BackupFiles files, String backupId) {
   /**
    * Writes the checksums and the manifest.
    *
+   * @param keys authenticate the manifest
    * @return false if they were there already
    */
-  boolean complete(BackupInfo manifest, Map<String, byte[]> sums) throws IOException {
+  boolean complete(BackupInfo manifest, Map<String, byte[]> sums, Optional<MasterKeys> keys)
+      throws IOException {
     if (isComplete()) {
       // Another leader of meta has completed it already, unless the id is reused.
       if (!read().createdAt().equals(manifest.createdAt())) {
@@ -50,7 +62,13 @@ record BackupDirectory(BackupFiles files, String backupId) {
       }
       return false;
     }
-    byte[] json = ApiJson.MAPPER.writeValueAsBytes(manifest);
+    Map<String, String> texts = new HashMap<>();
+    sums.forEach((file, sum) -> texts.put(file, HexFormat.of().formatHex(sum)));
+    byte[] members = ApiJson.MAPPER.writeValueAsBytes(manifest);
+    byte[] json =
+        keys.isEmpty()
+            ? members
+            : Manifest.sign(manifest, members, texts, keys.get(), signers(manifest, keys.get()));
     StringBuilder lines = new StringBuilder(sum(Sha256.of(json), MANIFEST));
     for (BackupInfo.Part part : manifest.parts()) {
       lines.append(sum(sums.getOrDefault(part.file(), new byte[0]), part.file()));
@@ -63,6 +81,23 @@ record BackupDirectory(BackupFiles files, String backupId) {
     }
     var unused = read();
     return true;
+  }
+
+  /** The ids of the parts' keys, which differ during a rotation; at least that of the first key. */
+  private List<String> signers(BackupInfo manifest, MasterKeys keys) throws IOException {
+    Set<String> keyIds = new TreeSet<>();
+    for (BackupInfo.Part part : manifest.parts()) {
+      try (SeekableByteChannel file = files.open(backupId, part.file())) {
+        keyIds.add(Encryption.headerOf(file).keyId());
+      }
+    }
+    keyIds.remove(BackupStore.NO_KEY);
+    if (!keys.keyIds().containsAll(keyIds)) {
+      throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
+          "the parts of backup %s are under the keys %s, of which this node lacks one: give all nodes the same backup.key_file, and run quorate cluster reload"
+              .formatted(backupId, String.join(", ", keyIds)));
+    }
+    return keyIds.isEmpty() ? keys.keyIds().subList(0, 1) : List.copyOf(keyIds);
   }
 
   void requireSize(String name, long bytes) throws IOException {
@@ -81,7 +116,7 @@ record BackupDirectory(BackupFiles files, String backupId) {
 
   /** Reads and verifies the manifest. */
   BackupInfo read() throws IOException {
-    return read(sums());
+    return read(sums()).claimed();
   }
 
   /**
@@ -122,7 +157,13 @@ record BackupDirectory(BackupFiles files, String backupId) {
     return HexFormat.of().formatHex(sha256) + "  " + file + "\n";
   }
 
-  BackupInfo read(Map<String, String> sums) throws IOException {
+  Manifest read(Map<String, String> sums) throws IOException {
+    Manifest manifest = readUnauthenticated(sums);
+    authenticator.require(manifest);
+    return manifest;
+  }
+
+  Manifest readUnauthenticated(Map<String, String> sums) throws IOException {
     byte[] json = content(MANIFEST);
     BackupInfo manifest;
     try {
@@ -141,7 +182,7 @@ record BackupDirectory(BackupFiles files, String backupId) {
     if (!backupId.equals(manifest.backupId())) {
       throw damaged("the files are those of backup " + manifest.backupId());
     }
-    return manifest;
+    return new Manifest(manifest, json, sums);
   }
 
   /** Reads the manifest or the checksum file. */

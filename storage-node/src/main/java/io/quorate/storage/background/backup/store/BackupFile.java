@@ -13,10 +13,11 @@ public final class BackupFile extends NewFile {
   private final OutputStream content;
   private long size;
 
-  BackupFile(NewFile file, Encryption encryption, String name) throws IOException {
+  BackupFile(NewFile file, Encryption encryption, String name, boolean needsMac)
+      throws IOException {
     this.file = file;
     try {
-      this.content = encryption.encrypt(new Stored(), name);
+      this.content = encryption.encrypt(new Stored(), name, needsMac);
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;

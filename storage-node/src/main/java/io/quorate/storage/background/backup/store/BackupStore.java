@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup.store;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -20,7 +21,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.NoSuchFileException;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,7 +65,8 @@ public final class BackupStore implements StoredBackups {
       @Nullable BackupFiles files,
       Encryption encryption,
       int generation,
-      Cache<String, BackupInfo> listed) {
+      Cache<String, BackupInfo> listed,
+      InventoryFile inventory) {
     Backend(@Nullable BackupFiles files, Encryption encryption, int generation) {
       this(
           files,
@@ -72,7 +76,8 @@ public final class BackupStore implements StoredBackups {
               .maximumWeight(CACHE_BYTES)
               .weigher((String backupId, BackupInfo backup) -> heapBytes(backup))
               .executor(Runnable::run)
-              .build());
+              .build(),
+          new InventoryFile());
     }
   }
 
@@ -85,11 +90,20 @@ public final class BackupStore implements StoredBackups {
   private volatile @Nullable List<String> acceptedKeyIds;
 
   private volatile @Nullable LongSupplier ledgerClock;
+
+  private volatile StoreTrust trust = StoreTrust.NEW_CLUSTER;
   private volatile @Nullable Consumer<String> guard;
 
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
     this(filesOf(config), config.keys());
+  }
+
+  /** Opens a store for a command that reads it without a cluster. */
+  public static BackupStore offline(BackupConfig config) {
+    BackupStore store = new BackupStore(config);
+    store.trust(StoreTrust.OFFLINE);
+    return store;
   }
 
   public BackupStore(@Nullable BackupFiles files, MasterKeySource keys) {
@@ -101,6 +115,7 @@ public final class BackupStore implements StoredBackups {
     this.expectedId = other.expectedId;
     this.acceptedKeyIds = other.acceptedKeyIds;
     this.ledgerClock = other.ledgerClock;
+    this.trust = other.trust;
     this.guard = other.guard;
   }
 
@@ -114,7 +129,12 @@ public final class BackupStore implements StoredBackups {
     Backend now = backend;
     return new BackupStore(
         this,
-        new Backend(wrapper.apply(files()), now.encryption(), now.generation(), now.listed()));
+        new Backend(
+            wrapper.apply(files()),
+            now.encryption(),
+            now.generation(),
+            now.listed(),
+            now.inventory()));
   }
 
   String expectedId() {
@@ -135,7 +155,13 @@ public final class BackupStore implements StoredBackups {
   }
 
   synchronized void useKeys(MasterKeySource keys) {
-    backend = new Backend(backend.files(), new Encryption(keys), generation(), backend.listed());
+    backend =
+        new Backend(
+            backend.files(),
+            new Encryption(keys),
+            generation(),
+            backend.listed(),
+            backend.inventory());
   }
 
   /** How often the directory or bucket has changed since the start. */
@@ -175,6 +201,24 @@ public final class BackupStore implements StoredBackups {
     acceptedKeyIds = List.copyOf(keyIds);
   }
 
+  /** Sets what is accepted besides authenticated files. */
+  public void trust(StoreTrust next) {
+    if (!next.equals(trust)) {
+      trust = next;
+      backend.listed().invalidateAll();
+    }
+  }
+
+  /** Empty if nothing can be authenticated, because the cluster has no key. */
+  Optional<StoreAuthenticator> authenticator() {
+    Optional<MasterKeys> keys = keys();
+    if (keys.isEmpty() && !isAccepted(NO_KEY)) {
+      throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
+          "the node can't authenticate backups, because it has no backup key, and other nodes have one: give all nodes the same backup.key_file, and run quorate cluster reload");
+    }
+    return keys.map(own -> new StoreAuthenticator(this, own, backend.inventory(), trust));
+  }
+
   boolean isAccepted(String keyId) {
     List<String> accepted = acceptedKeyIds;
     return accepted == null || accepted.contains(keyId);
@@ -189,8 +233,22 @@ public final class BackupStore implements StoredBackups {
   /** The id of the key that a file needs; empty if it is not encrypted. */
   public Optional<String> keyIdOf(String directory, String name) throws IOException {
     try (SeekableByteChannel file = files().open(directory, name)) {
-      return Encryption.keyIdOf(file);
+      return Optional.of(Encryption.headerOf(file).keyId())
+          .filter(keyId -> !keyId.isEmpty() && !keyId.equals(NO_KEY));
     }
+  }
+
+  /** The headers of the parts in a backup's directory, whether a manifest lists them or not. */
+  List<Encryption.Header> headersOf(String backupId) throws IOException {
+    List<Encryption.Header> headers = new ArrayList<>();
+    for (String name : files().list(backupId).stream().filter(BackupStore::isPartName).toList()) {
+      try (SeekableByteChannel file = files().open(backupId, name)) {
+        headers.add(Encryption.headerOf(file));
+      } catch (NoSuchFileException e) {
+        LOG.debug("part deleted while it was examined backup={} name={}", backupId, name, e);
+      }
+    }
+    return headers;
   }
 
   /** Turns the ledger on. */
@@ -233,11 +291,22 @@ public final class BackupStore implements StoredBackups {
 
   /** Creates a file of a backup. */
   public BackupFile create(String backupId, String name) throws IOException {
-    return createFile(requireId(backupId), name);
+    return createFile(requireId(backupId), name, trust.hasInventory());
   }
 
   /** Creates a file in any directory of the store. */
   public BackupFile createFile(String directory, String name) throws IOException {
+    return createFile(directory, name, false);
+  }
+
+  private BackupFile createFile(String directory, String name, boolean needsMac)
+      throws IOException {
+    requireAcceptedKey();
+    return new BackupFile(
+        files().create(directory, name), backend.encryption(), directory + "/" + name, needsMac);
+  }
+
+  void requireAcceptedKey() {
     String keyId = keyIds().get(0);
     if (!isAccepted(keyId)) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
@@ -247,8 +316,6 @@ public final class BackupStore implements StoredBackups {
                       ? "it has no backup key, and other nodes have one"
                       : "other nodes lack its backup key " + keyId));
     }
-    return new BackupFile(
-        files().create(directory, name), backend.encryption(), directory + "/" + name);
   }
 
   /**
@@ -258,7 +325,8 @@ public final class BackupStore implements StoredBackups {
    */
   public void complete(BackupInfo manifest, Map<String, byte[]> sums) {
     BackupDirectory directory = directory(manifest.backupId());
-    if (access(() -> directory.complete(manifest, sums))) {
+    requireAcceptedKey();
+    if (access(() -> directory.complete(manifest, sums, keys()))) {
       cleanUp(() -> directory.deleteOtherParts(sums.keySet()));
       cleanUp(() -> files().deleteUncommitted(manifest.backupId()));
     }
@@ -298,12 +366,14 @@ public final class BackupStore implements StoredBackups {
   }
 
   /**
-   * Lists the newest backups, as {@link #list} does.
+   * Lists the newest backups, as {@link #list} does. Except for a single tenant, that includes
+   * those whose key is missing. Nothing but their listing can use them.
    *
    * @param tenant empty for the backups of all tenants
    */
   public List<BackupInfo> newest(String tenant, int limit) {
-    return BackupListing.newest(backupIds(), this::find, tenant, limit);
+    boolean isForStaff = tenant.isEmpty() || tenant.equals(Principal.SYSTEM_TENANT);
+    return BackupListing.newest(backupIds(), id -> find(id, isForStaff), tenant, limit);
   }
 
   /** The manifest of a cluster's backup lists every tenant, and can take megabytes. */
@@ -312,8 +382,12 @@ public final class BackupStore implements StoredBackups {
         * (2 + backup.tenants().size() + backup.parts().size() + backup.history().size());
   }
 
-  /** A backup's manifest, from the cache if possible; empty if it is missing or damaged. */
+  /** A backup's manifest, from the cache if possible; empty if it can't be believed. */
   public Optional<BackupInfo> find(String backupId) {
+    return find(backupId, false);
+  }
+
+  private Optional<BackupInfo> find(String backupId, boolean alsoWithoutKey) {
     Cache<String, BackupInfo> listed = backend.listed();
     BackupInfo known = listed.getIfPresent(backupId);
     if (known != null) {
@@ -324,7 +398,9 @@ public final class BackupStore implements StoredBackups {
       listed.put(backupId, manifest);
       return Optional.of(manifest);
     } catch (QuorateException e) {
-      if (e.code() == ErrorCode.BACKUP_DAMAGED || e.code() == ErrorCode.BACKUP_FORMAT_UNKNOWN) {
+      if (e.code() == ErrorCode.BACKUP_KEY_UNKNOWN && alsoWithoutKey) {
+        return findManifest(backupId).filter(Manifest::matchesId).map(Manifest::claimed);
+      } else if (isUnreadable(e) || e.code() == ErrorCode.BACKUP_FORMAT_UNKNOWN) {
         LOG.warn("backup left out of the listing backup={} error={}", backupId, e.getMessage());
       } else if (e.code() != ErrorCode.BACKUP_NOT_FOUND) {
         throw e;
@@ -333,7 +409,53 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Reads and verifies a backup's manifest; {@link #verify} checks the other files too. */
+  /** A manifest that is not authenticated. */
+  Manifest manifest(String backupId) throws IOException {
+    BackupDirectory directory = directory(backupId);
+    return directory.readUnauthenticated(directory.sums());
+  }
+
+  /** As {@link #manifest}; empty if it is missing or can't be parsed. */
+  Optional<Manifest> findManifest(String backupId) {
+    try {
+      return Optional.of(access(() -> manifest(backupId)));
+    } catch (QuorateException e) {
+      return switch (e.code()) {
+        case BACKUP_NOT_FOUND, BACKUP_DAMAGED, BACKUP_FORMAT_UNKNOWN -> Optional.empty();
+        default -> throw e;
+      };
+    }
+  }
+
+  /** What a manifest claims whose key is missing, and the ids of its keys. Only for reports. */
+  public Optional<Map.Entry<BackupInfo, List<String>>> findWithoutKey(String backupId) {
+    return findManifest(backupId)
+        .filter(Manifest::matchesId)
+        .map(found -> Map.entry(found.claimed(), found.keyIds()));
+  }
+
+  /** Reads a manifest for a caller that hands out the whole parts, without reading their rows. */
+  public BackupInfo readForExport(String backupId) {
+    BackupDirectory directory = directory(backupId);
+    return orLost(backupId, () -> withMatchingParts(directory.read(directory.sums())));
+  }
+
+  private BackupInfo withMatchingParts(Manifest manifest) throws IOException {
+    Optional<StoreAuthenticator> authenticator = authenticator();
+    if (authenticator.isPresent()) {
+      authenticator.get().requireMatchingParts(manifest);
+    }
+    return manifest.claimed();
+  }
+
+  private void authenticate(Manifest manifest) throws IOException {
+    Optional<StoreAuthenticator> authenticator = authenticator();
+    if (authenticator.isPresent()) {
+      authenticator.get().require(manifest);
+    }
+  }
+
+  /** Reads and authenticates a backup's manifest; {@link #verify} checks the other files too. */
   @Override
   public BackupInfo read(String backupId) {
     return orLost(backupId, () -> directory(backupId).read());
@@ -378,13 +500,13 @@ public final class BackupStore implements StoredBackups {
   private BackupInfo verifyFiles(String backupId, Runnable pause) throws IOException {
     BackupDirectory directory = directory(backupId);
     Map<String, String> sums = directory.sums();
-    BackupInfo manifest = directory.read(sums);
-    for (BackupInfo.Part part : manifest.parts()) {
+    Manifest manifest = directory.read(sums);
+    for (BackupInfo.Part part : manifest.claimed().parts()) {
       directory.requireSum(part.file(), sums, pause);
       // Also check that the file's encryption key is available.
       decrypt(backupId, part.file()).close();
     }
-    return manifest;
+    return withMatchingParts(manifest);
   }
 
   public static void throwIfCancelled(BooleanSupplier cancelled) {
@@ -400,7 +522,22 @@ public final class BackupStore implements StoredBackups {
 
   /** Opens the plaintext of a file. */
   public SeekableByteChannel decrypt(String directory, String name) throws IOException {
-    return backend.encryption().decrypt(files().open(directory, name), directory + "/" + name);
+    return openPlaintext(directory, name).plaintext();
+  }
+
+  Encryption.Opened openPlaintext(String directory, String name) throws IOException {
+    Optional<StoreAuthenticator> authenticator = authenticator();
+    Encryption.Opened file =
+        backend.encryption().decrypt(files().open(directory, name), directory + "/" + name);
+    try {
+      if (file.header().equals(Encryption.Header.NONE) && authenticator.isPresent()) {
+        authenticator.get().allowUnencrypted(directory, name);
+      }
+      return file;
+    } catch (IOException | RuntimeException e) {
+      file.plaintext().close();
+      throw e;
+    }
   }
 
   /** This node's backup keys; empty if it has none. */
@@ -462,7 +599,7 @@ public final class BackupStore implements StoredBackups {
 
   private BackupDirectory directory(String backupId) {
     String checked = requireId(backupId);
-    return new BackupDirectory(files(), checked);
+    return new BackupDirectory(files(), checked, this::authenticate);
   }
 
   /** The pattern keeps paths inside the store. */

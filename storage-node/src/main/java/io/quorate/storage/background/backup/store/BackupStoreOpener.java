@@ -13,9 +13,9 @@ public final class BackupStoreOpener implements StoredBackups.Opener {
   public StoredBackups open(
       Optional<Path> config, Optional<Path> directory, Optional<Path> keyFile) {
     if (config.isPresent()) {
-      return new BackupStore(NodeConfigFile.read(config.get(), System.getenv()).backup());
+      return BackupStore.offline(NodeConfigFile.read(config.get(), System.getenv()).backup());
     }
     MasterKeySource keys = keyFile.map(MasterKeySource::file).orElse(MasterKeySource.NONE);
-    return new BackupStore(new BackupConfig(directory, Optional.empty(), keys));
+    return BackupStore.offline(new BackupConfig(directory, Optional.empty(), keys));
   }
 }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -25,10 +26,15 @@ import java.util.Optional;
  *
  * {@code sealedKey} has the format of {@link MasterKeys}; the segments are those of Tink's {@code
  * AesGcmHkdfStreaming} with HmacSha256 and 16 KiB each. Both authenticate the backup and file name.
+ *
+ * <p>Format 2 is that of a part whose manifest must have a MAC. It differs only in the magic, and
+ * in the name under which the key is sealed, so a part can't be passed off as one of format 1.
  */
 record Encryption(MasterKeySource keys) {
   /** "QSEAL" and the format. */
   private static final long MAGIC = 0x5153_4541_4C00_0001L;
+
+  private static final long MAGIC_WITH_MAC = MAGIC + 1;
 
   private static final int KEY_BYTES = 32;
   private static final int SEALED_BYTES = 69;
@@ -40,18 +46,30 @@ record Encryption(MasterKeySource keys) {
    */
   private static final int SEGMENT_BYTES = 16 << 10;
 
+  /** What a file says about itself, which only its decryption proves. */
+  record Header(String keyId, boolean needsMac) {
+    /** That of a file without encryption. */
+    static final Header NONE = new Header(BackupStore.NO_KEY, false);
+  }
+
+  record Opened(SeekableByteChannel plaintext, Header header) {}
+
   /**
    * Returns an encrypting stream, or the file itself when there are no master keys.
    *
    * @param name the backup and file name
    */
-  OutputStream encrypt(OutputStream file, String name) throws IOException {
+  OutputStream encrypt(OutputStream file, String name, boolean needsMac) throws IOException {
     if (keys.keys().isEmpty()) {
       return file;
     }
     byte[] key = RandomBytes.of(KEY_BYTES);
-    byte[] sealed = keys.keys().get().seal(name, key);
-    file.write(ByteBuffer.allocate(HEAD_BYTES).putLong(MAGIC).put(sealed).array());
+    byte[] sealed = keys.keys().get().seal(sealName(name, needsMac), key);
+    file.write(
+        ByteBuffer.allocate(HEAD_BYTES)
+            .putLong(needsMac ? MAGIC_WITH_MAC : MAGIC)
+            .put(sealed)
+            .array());
     try {
       return cipher(key).newEncryptingStream(file, authenticated(name));
     } catch (GeneralSecurityException e) {
@@ -63,40 +81,53 @@ record Encryption(MasterKeySource keys) {
    * Returns a channel of the file's plaintext, encrypted or not. The file is closed with that
    * channel, or at once on a failure.
    */
-  SeekableByteChannel decrypt(SeekableByteChannel file, String name) throws IOException {
+  Opened decrypt(SeekableByteChannel file, String name) throws IOException {
     try {
-      return plaintext(file, name);
+      ByteBuffer head = head(file);
+      Header header = header(head);
+      return new Opened(
+          header.equals(Header.NONE)
+              ? file
+              : plaintext(file, name, sealedKey(head), header.needsMac()),
+          header);
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
     }
   }
 
-  /** The id of the key that a file needs; empty if it is not encrypted. */
-  static Optional<String> keyIdOf(SeekableByteChannel file) throws IOException {
-    return sealedKey(file).flatMap(MasterKeys::keyIdOf);
+  static Header headerOf(SeekableByteChannel file) throws IOException {
+    return header(head(file));
   }
 
   /** Reads the header, and returns to the start of the file. */
-  private static Optional<byte[]> sealedKey(SeekableByteChannel file) throws IOException {
+  private static ByteBuffer head(SeekableByteChannel file) throws IOException {
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     while (head.hasRemaining() && file.read(head) >= 0) {
       // Read until the header is complete or the file ends.
     }
     file.position(0);
-    if (head.hasRemaining() || head.getLong(0) != MAGIC) {
-      return Optional.empty();
-    }
-    byte[] sealed = new byte[SEALED_BYTES];
-    head.position(Long.BYTES).get(sealed);
-    return Optional.of(sealed);
+    return head.flip();
   }
 
-  private SeekableByteChannel plaintext(SeekableByteChannel file, String name) throws IOException {
-    byte[] sealed = sealedKey(file).orElse(null);
-    if (sealed == null) {
-      return file;
-    }
+  private static Header header(ByteBuffer head) {
+    long magic = head.limit() < HEAD_BYTES ? 0 : head.getLong(0);
+    return magic == MAGIC || magic == MAGIC_WITH_MAC
+        ? new Header(MasterKeys.keyIdOf(sealedKey(head)).orElse(""), magic == MAGIC_WITH_MAC)
+        : Header.NONE;
+  }
+
+  private static byte[] sealedKey(ByteBuffer head) {
+    return Arrays.copyOfRange(head.array(), Long.BYTES, HEAD_BYTES);
+  }
+
+  /** No file name has a space. */
+  private static String sealName(String name, boolean needsMac) {
+    return needsMac ? "authenticated " + name : name;
+  }
+
+  private SeekableByteChannel plaintext(
+      SeekableByteChannel file, String name, byte[] sealed, boolean needsMac) throws IOException {
     Optional<MasterKeys> present = keys.keys();
     if (present.isEmpty()) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
@@ -105,7 +136,7 @@ record Encryption(MasterKeySource keys) {
     }
     long size = file.size();
     try {
-      byte[] key = present.get().open(name, sealed);
+      byte[] key = present.get().open(sealName(name, needsMac), sealed);
       return cipher(key).newSeekableDecryptingChannel(file, authenticated(name));
     } catch (IOException e) {
       // Tink has read nothing yet: it only checks the size.

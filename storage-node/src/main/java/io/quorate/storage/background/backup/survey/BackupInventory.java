@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists a cluster's backups with their condition. It combines the ledger with a look at each
  * backup: its manifest, and the size and key of each part. That look is repeated every hour, and
- * when the backup's mark changes. Thread-safe; blocks.
+ * when the backup's mark or the node's keys change. Thread-safe; blocks.
  */
 public final class BackupInventory {
   /** Older backups are left out. */
@@ -48,7 +48,11 @@ public final class BackupInventory {
           .build();
 
   private record Key(
-      int storeGeneration, String backupId, boolean hasDirectory, @Nullable Mark mark) {}
+      int storeGeneration,
+      List<String> keyIds,
+      String backupId,
+      boolean hasDirectory,
+      @Nullable Mark mark) {}
 
   private record Inspection(
       @Nullable BackupInfo manifest, List<String> keyIds, @Nullable String damage) {
@@ -85,7 +89,11 @@ public final class BackupInventory {
     for (String backupId : candidates) {
       Key key =
           new Key(
-              store.generation(), backupId, directories.contains(backupId), marks.get(backupId));
+              store.generation(),
+              store.keyIds(),
+              backupId,
+              directories.contains(backupId),
+              marks.get(backupId));
       Optional.ofNullable(inspections.get(key, absent -> inspect(store, backupId, key.mark())))
           .filter(found -> found.manifest() == null || own.contains(found.manifest().clusterId()))
           .ifPresent(found -> backups.add(known(store, key, found)));
@@ -115,6 +123,11 @@ public final class BackupInventory {
     } catch (QuorateException e) {
       if (e.code() == ErrorCode.BACKUP_NOT_FOUND) {
         return null;
+      } else if (e.code() == ErrorCode.BACKUP_KEY_UNKNOWN) {
+        return store
+            .findWithoutKey(backupId)
+            .map(found -> new Inspection(found.getKey(), found.getValue(), null))
+            .orElseGet(() -> new Inspection(null, List.of(), e.detail()));
       } else if (e.code() != ErrorCode.BACKUP_DAMAGED
           && e.code() != ErrorCode.BACKUP_FORMAT_UNKNOWN) {
         throw e;

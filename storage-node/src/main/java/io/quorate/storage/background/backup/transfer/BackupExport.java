@@ -33,7 +33,7 @@ record BackupExport(BackupStore store, String backupId) {
    */
   void writeTo(OutputStream file, Optional<MasterKeys> callerKey) throws IOException {
     store.requireIdentity();
-    BackupInfo backup = store.read(backupId);
+    BackupInfo backup = store.readForExport(backupId);
     if (backup.group() != null && callerKey.isPresent()) {
       throw QuorateException.invalid(
           "a group's backup can't be downloaded with a key of your own, because that file could not"

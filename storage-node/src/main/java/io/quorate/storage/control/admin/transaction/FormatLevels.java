@@ -71,6 +71,9 @@ public final class FormatLevels {
           && !isActive(FormatLevel.LONG_RUNNING, catalog)) {
         raised.setVersionLossesFromMs(catalog.nowMs());
       }
+      if (level >= FormatLevel.FLEET.number() && !isActive(FormatLevel.FLEET, catalog)) {
+        raised.getBackupStoreBuilder().setHasUnlistedFiles(true);
+      }
       catalog.put(CatalogKeys.CLUSTER, raised.build());
     }
   }

@@ -66,6 +66,8 @@ public final class BackupJobs implements JobKind {
           answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));
       case RECORD_ARCHIVE_GAP ->
           answer.setBackupStore(BackupStores.recordGap(change.getRecordArchiveGap(), catalog));
+      case BACKUP_INVENTORY ->
+          answer.setBackupStore(BackupStores.inventory(change.getBackupInventory(), catalog));
       case ACCEPT_BACKUP_KEYS ->
           answer.setBackupStore(BackupStores.acceptKeys(change.getAcceptBackupKeys(), catalog));
       default -> {

@@ -3,12 +3,14 @@ package io.quorate.storage.control.job.backup;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.InventoryWriter;
 import io.quorate.storage.background.cut.Cuts;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.control.catalog.CatalogService;
@@ -21,9 +23,10 @@ import java.util.function.Function;
 /**
  * Adds to a catalog change what its decision needs from outside the catalog, at the leader of
  * {@code meta}: the consistent cut of a backup, the shards in a group's backup, or the marker of a
- * backup store. A backup's cut is taken before its job is accepted, so an in-place restore can tell
- * all later writes from the keys that it has saved. A restore to a time is rejected here if there
- * is no archive, before it has created a tenant or made a backup. Thread-safe and non-blocking.
+ * backup store. It also adds a backup that an administrator accepts to the store's inventory. A
+ * backup's cut is taken before its job is accepted, so an in-place restore can tell all later
+ * writes from the keys that it has saved. A restore to a time is rejected here if there is no
+ * archive, before it has created a tenant or made a backup. Thread-safe and non-blocking.
  *
  * @param storeThread runs the calls to the store, which block
  */
@@ -40,6 +43,9 @@ public record BackupPreparation(
       CatalogChange change, Function<CatalogChange, CompletionStage<CatalogChanged>> submit) {
     if (change.hasAdoptBackupStore()) {
       return CompletableFuture.supplyAsync(() -> withMarker(change), storeThread);
+    }
+    if (!change.getBackupInventory().getAcceptedBackupId().isEmpty()) {
+      return CompletableFuture.supplyAsync(() -> accept(change), storeThread);
     }
     if (change.hasDryRun()) {
       return prepareRestore(change.getDryRun())
@@ -108,6 +114,17 @@ public record BackupPreparation(
       next.getRestoreInPlaceBuilder().setCut(cut);
     }
     return next.build();
+  }
+
+  private CatalogChange accept(CatalogChange change) {
+    CatalogView view = feed.require();
+    // The first file of the inventory would otherwise close the store with only this backup.
+    if (!view.getCluster().getBackupStore().getHasInventory() && store.keys().isPresent()) {
+      new InventoryWriter(store, InventoryKeeper.trust(view)).take();
+    }
+    new InventoryWriter(store, InventoryKeeper.trust(view))
+        .accept(change.getBackupInventory().getAcceptedBackupId());
+    return change;
   }
 
   private CatalogChange withMarker(CatalogChange change) {

@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks regularly that this node's backup store is the cluster's. At the leader of {@code meta},
- * it also adopts the first store, and a new one that all nodes were configured with. {@link #tick}
- * is for one thread and does not block; the store is called on a thread of its own, since a lost
- * network file system can hang. The other methods are thread-safe.
+ * it also adopts the first store, and a new one that all nodes were configured with, and runs the
+ * {@link InventoryKeeper}. {@link #tick} is for one thread and does not block; the store is called
+ * on a thread of its own, since a lost network file system can hang. The other methods are
+ * thread-safe.
  */
 public final class BackupStoreMonitor implements Executor {
   private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -41,6 +42,7 @@ public final class BackupStoreMonitor implements Executor {
   private final Groups groups;
   private final NodeStates states;
   private final CatalogService changes;
+  private final InventoryKeeper inventory;
   private final ExecutorService thread =
       new ThreadPoolExecutor(
           1,
@@ -73,6 +75,7 @@ public final class BackupStoreMonitor implements Executor {
     this.groups = groups;
     this.states = states;
     this.changes = changes;
+    this.inventory = new InventoryKeeper(store, changes);
   }
 
   /** Runs a call to the store on its thread. */
@@ -104,6 +107,7 @@ public final class BackupStoreMonitor implements Executor {
       }
     }
     Optional<Group> meta = groups.led(CatalogKeys.GROUP);
+    meta.ifPresent(led -> inventory.tick(led, view));
     if (meta.isEmpty() || !shouldAdopt(view)) {
       adoptionFailure = null;
     } else if (!isAdopting && nowNanos - adoptedNanos >= CHECK_EVERY_NANOS) {
@@ -167,6 +171,7 @@ public final class BackupStoreMonitor implements Executor {
   }
 
   public void stop() {
+    inventory.stop();
     thread.shutdown();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.storage.control.job.backup;
 
 import io.quorate.internal.v1.AdoptBackupStoreRequest;
+import io.quorate.internal.v1.BackupInventoryChange;
 import io.quorate.internal.v1.BackupKeys;
 import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.BackupWorkOrBuilder;
@@ -9,7 +10,11 @@ import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -30,6 +35,10 @@ final class BackupStores {
         store -> {
           if (!store.getStoreId().isEmpty() && !store.getStoreId().equals(request.getStoreId())) {
             store.setArchiveGapAtMs(catalog.nowMs());
+            // Another marker in the same place can be the work of anyone who can write there.
+            if (!store.getLocation().equals(request.getLocation())) {
+              store.clearHasInventory();
+            }
           }
           store.setStoreId(request.getStoreId()).setLocation(request.getLocation());
         });
@@ -40,7 +49,28 @@ final class BackupStores {
     catalog.describe(
         "backup.accept_keys", "backup-store/" + cluster(catalog).getBackupStore().getStoreId());
     catalog.detail("keys", String.join(",", keys.getKeyIdsList()));
-    return update(catalog, store -> store.setKeys(keys));
+    boolean isUnencrypted =
+        keys.getKeyIdsList().contains(BackupStore.NO_KEY)
+            && FormatLevels.isActive(FormatLevel.FLEET, catalog);
+    return update(
+        catalog,
+        store ->
+            store.setKeys(keys).setHasUnlistedFiles(store.getHasUnlistedFiles() || isUnencrypted));
+  }
+
+  /** Records that the store's inventory was taken, or audits a backup that was added to it. */
+  static BackupStoreRecord inventory(BackupInventoryChange change, CatalogTransaction catalog) {
+    BackupStoreRecord adopted = cluster(catalog).getBackupStore();
+    if (!change.getAcceptedBackupId().isEmpty()) {
+      catalog.describe("backup.accept", "backup/" + change.getAcceptedBackupId());
+      return update(catalog, store -> {});
+    }
+    catalog.describe("backup.take_inventory", "backup-store/" + adopted.getStoreId());
+    if (!adopted.getStoreId().equals(change.getStoreId())
+        || adopted.getKeys().getKeyIdsList().contains(BackupStore.NO_KEY)) {
+      throw ErrorCode.CONFLICT.error("the store or its keys changed during the inventory");
+    }
+    return update(catalog, store -> store.setHasInventory(true).clearHasUnlistedFiles());
   }
 
   /** Keeps a gap's time, so that the next leaders still know that a backup is needed. */

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.platform.config.BackupConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,47 @@ class BackupStoreReloadTest {
 
     store.delete("b-1");
     assertThatCode(() -> reload.check(config(first, NEW))).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aFileThatDropsANeededKeyChangesNothing() throws IOException {
+    Path file = Files.writeString(second.resolve("backup.key"), OLD);
+    reload.apply(
+        new BackupConfig(Optional.of(first), Optional.empty(), MasterKeySource.file(file)));
+    List<String> before = store.keyIds();
+
+    Files.writeString(file, NEW);
+    Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
+
+    assertThat(store.keyIds()).isEqualTo(before);
+    assertThatThrownBy(() -> reload.check(config(first, NEW))).hasMessageContaining("further line");
+  }
+
+  @Test
+  void aKeyThatOnlyTheArchiveNeedsStays() throws IOException {
+    String between = "C" + OLD.substring(1);
+    var unused = BackupStoreTest.write(store, "a-20261230-c1c2c3-1-h00000001", "g1.qsnap", "keys");
+    List<String> writers = List.of(OLD, OLD, between, NEW, NEW);
+    for (int i = 0; i < writers.size(); i++) {
+      String name = StoreAuthenticationTest.segment(1_800_000_000_000L + i, i);
+      try (BackupFile file =
+          new BackupStore(config(first, writers.get(i))).createFile("archive.v2.c1c2c3.g1", name)) {
+        file.commit();
+      }
+    }
+    reload.apply(config(first, NEW + "\n" + between + "\n" + OLD));
+
+    assertThatThrownBy(() -> reload.check(config(first, NEW + "\n" + OLD)))
+        .hasMessageContaining("the archive needs");
+  }
+
+  @Test
+  void anUnmountedStoreReleasesNoKey() throws IOException {
+    for (String directory : store.files().directories()) {
+      store.files().deleteDirectory(directory);
+    }
+
+    assertThatThrownBy(() -> reload.check(config(first, NEW))).hasMessageContaining("mount");
   }
 
   @Test

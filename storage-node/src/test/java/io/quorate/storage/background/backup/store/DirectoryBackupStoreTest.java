@@ -131,8 +131,9 @@ final class DirectoryBackupStoreTest extends BackupStoreTest {
   private byte[] content(MasterKeySource key, String file) throws IOException {
     Encryption encryption = new Encryption(key);
     try (var in =
-        encryption.decrypt(
-            Files.newByteChannel(directory.resolve(ID).resolve(file)), ID + "/" + file)) {
+        encryption
+            .decrypt(Files.newByteChannel(directory.resolve(ID).resolve(file)), ID + "/" + file)
+            .plaintext()) {
       return Channels.newInputStream(in).readAllBytes();
     }
   }
