@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A machine that was set up at 192.0.2.1, which no interface has. Nothing connects to it. */
+/** A machine that was set up at 203.0.113.1, which no interface has. Nothing connects to it. */
 final class MachineAddressesTest {
   private static final Machine SAVED =
       new Machine(
@@ -25,24 +25,24 @@ final class MachineAddressesTest {
           List.of("h1.example"),
           Map.of(
               ServerKind.NODE,
-              new Machine.Addresses("192.0.2.1:7101", "192.0.2.1:7101", "192.0.2.1:7201"),
+              new Machine.Addresses("203.0.113.1:7101", "203.0.113.1:7101", "203.0.113.1:7201"),
               ServerKind.GATEWAY,
-              new Machine.Addresses("192.0.2.1:8443", "192.0.2.1:8443", "192.0.2.1:8201")));
+              new Machine.Addresses("203.0.113.1:8443", "203.0.113.1:8443", "203.0.113.1:8201")));
   private static final String NODE =
       """
-      # 🙂 It was at 192.0.2.1:7101.
-      node: {listen: 192.0.2.1:7101, metrics_listen: '0.0.0.0:7201'}  # for Prometheus
+      # 🙂 It was at 203.0.113.1:7101.
+      node: {listen: 203.0.113.1:7101, metrics_listen: '0.0.0.0:7201'}  # for Prometheus
       peers:
-        h1: 192.0.2.1:7101
-        h2: 192.0.2.11:7101
-      backup.s3.endpoint: http://192.0.2.1:9000
+        h1: 203.0.113.1:7101
+        h2: 203.0.113.11:7101
+      backup.s3.endpoint: http://203.0.113.1:9000
       """;
   private static final String GATEWAY =
       """
       gateway:
-        listen: "192.0.2.1:8443"
+        listen: "203.0.113.1:8443"
         metrics_listen: localhost:8201
-      nodes: [192.0.2.1:7101, 192.0.2.11:7101]
+      nodes: [203.0.113.1:7101, 203.0.113.11:7101]
       """;
 
   @TempDir Path root;
@@ -63,12 +63,12 @@ final class MachineAddressesTest {
     Map<ServerKind, String> texts = moveTo("127.0.0.5");
 
     assertThat(texts.get(ServerKind.NODE))
-        .isEqualTo(NODE.replaceAll(": 192.0.2.1:7101", ": \"127.0.0.5:7101\""));
+        .isEqualTo(NODE.replaceAll(": 203.0.113.1:7101", ": \"127.0.0.5:7101\""));
     assertThat(texts.get(ServerKind.GATEWAY))
         .isEqualTo(
             GATEWAY
-                .replace("192.0.2.1:8443", "127.0.0.5:8443")
-                .replace("192.0.2.1:7101", "\"127.0.0.5:7101\""));
+                .replace("203.0.113.1:8443", "127.0.0.5:8443")
+                .replace("203.0.113.1:7101", "\"127.0.0.5:7101\""));
   }
 
   @Test
@@ -79,8 +79,8 @@ final class MachineAddressesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'listen: 192.0.2.1:7101', 'listen: &a 192.0.2.1:7101', without an anchor",
-    "'listen: 192.0.2.1:7101,', '', lacks node.listen"
+    "'listen: 203.0.113.1:7101', 'listen: &a 203.0.113.1:7101', without an anchor",
+    "'listen: 203.0.113.1:7101,', '', lacks node.listen"
   })
   void aValueThatCannotBeChangedIsReported(String text, String edit, String reason)
       throws IOException {
@@ -91,13 +91,13 @@ final class MachineAddressesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "node.yaml, h1: 192.0.2.1, h1: 192.0.2.9, true",
-    "node.yaml, h1: 192.0.2.1, h1: h1.example, false",
-    "node.yaml, listen: 192.0.2.1, listen: 0.0.0.0, false",
-    "gateway.yaml, 192.0.2.1:8443, 192.0.2.9:8443, true",
-    "gateway.yaml, 192.0.2.1:8443, 192.0.2.1:443, false",
-    "gateway.yaml, 192.0.2.1:8443, 0.0.0.0:8443, false",
-    "gateway.yaml, 192.0.2.1:8443, 127.0.0.1:8443, false"
+    "node.yaml, h1: 203.0.113.1, h1: 203.0.113.9, true",
+    "node.yaml, h1: 203.0.113.1, h1: h1.example, false",
+    "node.yaml, listen: 203.0.113.1, listen: 0.0.0.0, false",
+    "gateway.yaml, 203.0.113.1:8443, 203.0.113.9:8443, true",
+    "gateway.yaml, 203.0.113.1:8443, 203.0.113.1:443, false",
+    "gateway.yaml, 203.0.113.1:8443, 0.0.0.0:8443, false",
+    "gateway.yaml, 203.0.113.1:8443, 127.0.0.1:8443, false"
   })
   void anEditIsAMoveOnlyIfTheCertificateWouldLackTheAddress(
       String file, String text, String edit, boolean isMove) throws IOException {
@@ -109,13 +109,13 @@ final class MachineAddressesTest {
   @Test
   void aMachineWithoutItsAddressIsNotTakenForTheOriginal() {
     assertThatThrownBy(() -> new CloneCheck(files, SAVED).requireOwnAddresses(false))
-        .hasMessageContainingAll("h1 at 192.0.2.1", "quorate machine move", "Start over");
+        .hasMessageContainingAll("h1 at 203.0.113.1", "quorate machine move", "Start over");
   }
 
   @Test
   void theDefaultAddressIsIpv6OnlyWithoutIpv4() {
     assertThat(onlyOf("fe80::1", "fd00::5")).isEqualTo("fd00::5");
-    assertThat(onlyOf("fd00::5", "192.0.2.1")).isEqualTo("192.0.2.1");
+    assertThat(onlyOf("fd00::5", "203.0.113.1")).isEqualTo("203.0.113.1");
     assertThatThrownBy(() -> onlyOf("fd00::5", "fd00::6"))
         .hasMessageContaining("it has fd00::5, fd00::6");
   }

@@ -330,6 +330,48 @@ final class MachineServiceTest {
   }
 
   @Test
+  void aMachineMovesOnlyAfterItsNode() throws CertificateException {
+    claimHost(first, "10.0.0.9");
+    assertThat(first.send(Action.CHECK_MOVE).getRegistered().getNodeAddress())
+        .isEqualTo("10.0.0.1:7101");
+    assertThatThrownBy(() -> first.send(Action.MOVE)).hasMessageContaining("a copy of it");
+    putNode("h1", "10.0.0.9:7101");
+    assertThat(first.send(Action.STATUS).getGatewaysList()).startsWith("10.0.0.9:8443");
+
+    first.send(Action.MOVE);
+
+    MachineReply renewed = first.send(Action.RENEW);
+    assertThat(renewed.getGatewaysList()).containsExactly("10.0.0.9:8443");
+    assertThat(leaf(renewed.getNodeCertificate()).getSubjectAlternativeNames())
+        .containsExactly(List.of(7, "10.0.0.9"));
+  }
+
+  @Test
+  void aMoveTakesNoOtherMachinesAddressAndNoOtherRole() {
+    second.join(token(BOTH));
+    putNode("h2", "10.0.0.2:7101");
+
+    claimHost(first, "10.0.0.2");
+    assertThatThrownBy(() -> first.send(Action.CHECK_MOVE))
+        .hasMessageContaining("h2 already has the address 10.0.0.2:7101");
+    first.request.getMachineBuilder().setNodeAddress("10.0.0.1:7101");
+    assertThatThrownBy(() -> first.send(Action.MOVE))
+        .hasMessageContaining("h2 already has the address 10.0.0.2:8443");
+    first.request.getMachineBuilder().clearGatewayAddress();
+    assertThatThrownBy(() -> first.send(Action.MOVE)).hasMessageContaining("which servers");
+    assertThatThrownBy(() -> new Applicant("h1", "10.0.0.9").send(Action.MOVE))
+        .hasMessageContaining("not registered");
+  }
+
+  private static void claimHost(Applicant machine, String host) {
+    machine
+        .request
+        .getMachineBuilder()
+        .setNodeAddress(host + ":7101")
+        .setGatewayAddress(host + ":8443");
+  }
+
+  @Test
   void forgedAndOldRequestsAreRejected() {
     SignedMachineRequest recorded = first.signed(Action.RENEW).build();
     second.request.setMachine(first.request.getMachine());
