@@ -189,6 +189,12 @@ final class ReplicaWiring implements ReplicaFactory {
     process.everySecond(
         "polling the disks of replicas", 1, () -> replicaDisks.tick(replicas.serving().toList()));
     process.everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
+    // After all nodes have moved, only the plain list in join has a member's peers.
+    if (process.config.join().isPresent()
+        && !process.config.discovers()
+        && !directory.identity().isEmpty()) {
+      process.everySecond("discovering moved nodes", 0, network.discovery::tick);
+    }
   }
 
   private BackgroundThrottle newThrottle() {
