@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code init --recover} beside, after and without the old cluster and its store. */
 @SlowTest
 @Tag(Suite.BACKUP)
-final class RebuildIT {
+final class InitRecoverIT {
   private static final String STOP = "systemctl stop quorate-node quorate-gateway";
   private static final String RECOVER = "quorate init --recover recovery.json";
   private static final String LOGIN =
