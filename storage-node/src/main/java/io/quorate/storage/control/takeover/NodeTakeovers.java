@@ -1,5 +1,6 @@
 package io.quorate.storage.control.takeover;
 
+import io.quorate.internal.v1.CatalogView;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
@@ -120,8 +121,9 @@ public final class NodeTakeovers {
 
   private boolean isRetired(String keyId, BackupStore store) {
     List<String> keyIds = store.keyIds();
-    return keyIds.contains(keyId)
-        && !TakeoverKeys.trusted(keyIds, feed.tenants().view()).contains(keyId);
+    CatalogView view = feed.tenants().view();
+    return view.getCluster().getSecrets().getRetiredBackupKeyIdsList().contains(keyId)
+        || (keyIds.contains(keyId) && !TakeoverKeys.trusted(keyIds, view).contains(keyId));
   }
 
   private void requireWritable(String directory) {
