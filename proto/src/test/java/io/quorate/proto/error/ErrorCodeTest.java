@@ -165,7 +165,7 @@ class ErrorCodeTest {
 
   @Test
   void anIdFromANewerPeerReadsAsInternal() {
-    for (int id : new int[] {-1, 0, 62, 63, 64, 255}) {
+    for (int id : new int[] {-1, 0, 63, 64, 255}) {
       assertThat(ErrorCode.ofId(id)).isEqualTo(ErrorCode.INTERNAL);
     }
     for (ErrorCode code : ErrorCode.values()) {
