@@ -1,9 +1,9 @@
 package io.quorate.storage.control.takeover;
 
-import io.quorate.internal.v1.CatalogView;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.Takeover;
 import io.quorate.internal.v1.TakeoverChange;
