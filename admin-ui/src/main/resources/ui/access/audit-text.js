@@ -17,6 +17,8 @@ export const ACTIONS = {
   'backup.restore_in_place': 'Restore % in place',
   'backup.schedule': 'Change the backup schedule of %',
   'backup.upload': 'Upload the backup %',
+  'cluster.confirm_clients': 'Confirm on % that the clients have the new authority',
+  'cluster.rotate_secrets': "Replace the cluster's secrets",
   'cluster.raise_format_level': 'Raise the format level',
   'cluster.restart': 'Restart nodes',
   'cluster.voters': 'Set the number of voters',

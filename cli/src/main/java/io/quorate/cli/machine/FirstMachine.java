@@ -101,7 +101,7 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
     certificates.check(ServerKind.GATEWAY, authority, gatewayHosts(shared));
   }
 
-  private static List<String> gatewayHosts(SharedConfiguration shared) {
+  static List<String> gatewayHosts(SharedConfiguration shared) {
     return Stream.of(shared.getSettingsOrDefault("authority.gateway_hosts", "").split(",", -1))
         .map(String::strip)
         .filter(host -> !host.isEmpty())

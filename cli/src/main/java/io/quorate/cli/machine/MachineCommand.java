@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "machine",
     header = "Add, list and move machines, renew their certificates, and save the recovery file.",
-    subcommands = {MoveCommand.class, RenewCommand.class},
+    subcommands = {MoveCommand.class, RenewCommand.class, RotationCommand.Expel.class},
     footer = {"  quorate machine token", "  quorate machine list"})
 public final class MachineCommand extends CommandGroup {
   private enum MachineRole {

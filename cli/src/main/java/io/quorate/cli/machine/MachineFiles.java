@@ -108,6 +108,10 @@ final class MachineFiles implements AutoCloseable {
     return root.resolve("var/lib/quorate");
   }
 
+  Path runtimeDirectory(ServerKind server) {
+    return root.resolve("run/quorate-" + server);
+  }
+
   Path units() {
     return root.resolve("etc/systemd/system");
   }

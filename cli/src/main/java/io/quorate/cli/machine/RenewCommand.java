@@ -59,6 +59,10 @@ final class RenewCommand extends ShellCommand implements Callable<Integer> {
       MachineState state = MachineMove.complete(shell, files, MachineState.require(files));
       ServerCertificates certificates = new ServerCertificates(files, state.machine());
       certificates.completeReplacements();
+      if (!isOffline) {
+        var unused =
+            new SecretsInstall(files, state).catchUp(MachineClient.of(files, state).status());
+      }
       boolean renews = isOffline || force || certificates.areDue(Instant.now());
       if (isOffline) {
         issue(files, certificates);

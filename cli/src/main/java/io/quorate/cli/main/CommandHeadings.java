@@ -33,7 +33,7 @@ final class CommandHeadings {
                   "health info nodes groups members member leader work settings bundle"),
               new Heading(
                   "Nodes",
-                  "join-token rejoin replace drain decommission remove-node maintenance reload roll"),
+                  "join-token rejoin replace drain decommission remove-node maintenance reload roll rotate-secrets"),
               new Heading(
                   "Groups and their members",
                   "voters add remove promote demote transfer leader-zones add-group remove-group autopilot"),

@@ -43,6 +43,7 @@ import io.quorate.cli.lock.LockCommand;
 import io.quorate.cli.machine.InitCommand;
 import io.quorate.cli.machine.JoinCommand;
 import io.quorate.cli.machine.MachineCommand;
+import io.quorate.cli.machine.RotationCommand;
 import io.quorate.cli.process.OwnProcess;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.tenant.QuotaCommand;
@@ -219,6 +220,11 @@ public final class QuorateCli {
       COMMANDS.forEach(type -> commands.addSubcommand(summary(type)));
     } else {
       named(COMMANDS, args, 0).forEach(commands::addSubcommand);
+      CommandLine cluster = commands.getSubcommands().get("cluster");
+      if (cluster != null) {
+        // Its package depends on that of the other commands of the cluster.
+        cluster.addSubcommand(RotationCommand.Rotate.class);
+      }
       CommandLine kv = commands.getSubcommands().get("kv");
       if (kv != null) {
         named(KvCommand.SUBCOMMANDS, args, commands.getSubcommands().size() == 1 ? 1 : args.length)

@@ -147,6 +147,8 @@ public final class Gateway {
     catalog.start();
     var unused = vertx.setPeriodic(KEY_FILE_CHECK_MS, timer -> keyFiles.tick());
     links.start();
+    new SecretsReporter(config.tls(), certificates, config.auth().masterKeys())
+        .start(vertx, catalog);
     return new PortGuard(PortGuard.Bounds.OPERATORS)
         .listen(operatorServer, connection -> {}, operatorRouter())
         .recover(e -> PortGuard.notBound("gateway.metrics_listen", config.metricsListen(), e))

@@ -48,4 +48,19 @@ public interface MachineRequests {
           "It also ends the session of its join, and revokes all unused machine tokens and join tokens. 409 if a group would lose its quorum, or if no gateway would remain.")
   record RemoveMachine(@Schema(example = "h1") String machine)
       implements AdminRequest<MachineInfo> {}
+
+  @RequiredPermission(Permission.MACHINE_MANAGE)
+  @AdminRoute(
+      value = "POST /admin/v1/secrets/rotate",
+      summary = "Expel machines, and replace the cluster's secrets",
+      description =
+          "Only `quorate machine expel` and `quorate cluster rotate-secrets` can build this request, because a machine with a node must sign it. It ends all sessions.",
+      status = 202)
+  record RotateSecrets(
+      @Schema(value = "The encrypted secrets, in base64", maxLength = 4_000_000, example = "AA==")
+          String plan,
+      @Schema(value = "By the machine's key, in base64", maxLength = 256, example = "AA==")
+          String signature,
+      @Schema("Only check the request") boolean dryRun)
+      implements AdminRequest<JobInfo> {}
 }

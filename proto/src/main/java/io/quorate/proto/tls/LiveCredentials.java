@@ -1,5 +1,6 @@
 package io.quorate.proto.tls;
 
+import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.config.ConfigException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
@@ -10,10 +11,12 @@ import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TCPSSLOptions;
 import io.vertx.core.net.TrustOptions;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -233,6 +237,23 @@ public final class LiveCredentials {
   /** The process's own certificate, as its next handshake shows it. */
   public X509Certificate certificate() {
     return certificate;
+  }
+
+  /** The SHA-256 of the files in use, in hexadecimal: the certificate's, then the authorities'. */
+  public synchronized List<String> digests() {
+    return Stream.of(inUse.certificate(), inUse.ca())
+        .map(content -> HexFormat.of().formatHex(Sha256.of(content.getBytes())))
+        .toList();
+  }
+
+  /** Whether a handshake would now accept a client's chain. */
+  public boolean trusts(X509Certificate[] chain) {
+    try {
+      authorities.orElseThrow().checkClientTrusted(chain, "UNKNOWN");
+      return true;
+    } catch (CertificateException | IllegalArgumentException untrustedOrEmpty) {
+      return false;
+    }
   }
 
   public State state() {

@@ -32,6 +32,7 @@ import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.autopilot.NodeDemand;
 import io.quorate.storage.control.catalog.CatalogService;
+import io.quorate.storage.control.catalog.ReplacementKeyGeneration;
 import io.quorate.storage.control.catalog.SigningKeyGeneration;
 import io.quorate.storage.control.controller.ClusterObserver;
 import io.quorate.storage.control.controller.ExpiringApiKeys;
@@ -159,6 +160,9 @@ final class ControllerWiring {
     catalog.prepareBy(new RecoveryAdmission(quorums, electionTimeoutMs));
     ThreadFactory keyThreads = new DefaultThreadFactory("signing-key", true);
     catalog.prepareBy(new SigningKeyGeneration(task -> keyThreads.newThread(task).start()));
+    catalog.prepareBy(
+        new ReplacementKeyGeneration(
+            task -> keyThreads.newThread(task).start(), process.config.cluster().masterKeys()));
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, quorums, electionTimeoutMs);
     this.observer =

@@ -93,6 +93,7 @@ public final class StorageNode {
     process.everySecond(
         "checking the format level", 0, () -> process.feed.current().ifPresent(levels::observe));
     process.everySecond("checking small files", 1, this::restoreSmallFiles);
+    SecretsWiring.start(process, network.machines);
   }
 
   /** These files are read only at a start, and their content is in memory while the node runs. */

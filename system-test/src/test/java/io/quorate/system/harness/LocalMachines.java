@@ -26,10 +26,28 @@ public final class LocalMachines {
           stop) while runs $server; do kill "$(cat "$HOME/$server.pid")"; sleep 0.1; done ;;
           start | enable)
             runs $server && continue
-            "$LAUNCHER" $server --config "$HOME/etc/quorate/$server.yaml" >>"$HOME/$server.log" 2>&1 &
+            rm -rf "$HOME/run/quorate-$server"; mkdir -p "$HOME/run/quorate-$server"
+            RUNTIME_DIRECTORY=$HOME/run/quorate-$server "$LAUNCHER" $server --config "$HOME/etc/quorate/$server.yaml" >>"$HOME/$server.log" 2>&1 &
             echo $! >"$HOME/$server.pid" ;;
         esac
       done
+      # The timer does not run, but its path unit does.
+      watch() {
+        while [ -d "$HOME/etc" ]; do
+          now=$(stat -c %y "$HOME"/run/*/quorate-renew 2>/dev/null)
+          [[ -z $now || $now = "$seen" ]] || FAILS= "$LAUNCHER" machine renew
+          seen=$now; sleep 0.5
+        done
+      }
+      if [[ $* = *quorate-renew.timer* ]]; then
+        case $1 in
+          stop) while runs renew; do kill -- "$(cat "$HOME/renew.pid")" $(pgrep -P "$(cat "$HOME/renew.pid")"); sleep 0.1; done ;;
+          start | enable)
+            runs renew && exit
+            watch >>"$HOME/renew.log" 2>&1 </dev/null &
+            echo $! >"$HOME/renew.pid" ;;
+        esac
+      fi
       """;
 
   /** Drops {@code -u USER --}. */
@@ -60,7 +78,10 @@ public final class LocalMachines {
   /** Stops all servers, those of the first machine last. */
   public void stop() throws IOException, InterruptedException {
     for (int i = names.size() - 1; i >= 0; i--) {
-      on(names.get(i), "systemctl stop quorate-node quorate-gateway").orFail();
+      on(
+              names.get(i),
+              "systemctl stop quorate-renew.timer; systemctl stop quorate-node quorate-gateway")
+          .orFail();
     }
   }
 

@@ -5,7 +5,12 @@ import io.quorate.proto.grpc.ConnectionProbe;
 import io.quorate.proto.rpc.GracefulGoAway;
 import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.http.HttpConnection;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionCheck {
   private static final long GRACE_MS = 2_000;
+
+  /**
+   * The time over which trusted servers connect again, so that no group loses all its links at
+   * once.
+   */
+  private static final long SPREAD_MS = 3_000;
 
   private final PeerAdmission admission;
   private final HttpConnection connection;
@@ -58,6 +69,31 @@ final class ConnectionCheck {
   /** Checks the connection against a new list. */
   void repeat() {
     var unused = ofCall();
+  }
+
+  /** Drains and closes an inbound connection, unless its peer's chain is still trusted. */
+  void endUnless(Predicate<X509Certificate[]> isTrusted) {
+    if (isOutbound || isTrusted.test(chain())) {
+      return;
+    }
+    Channel channel = NettyChannels.of(connection);
+    long delayMs = ThreadLocalRandom.current().nextLong(SPREAD_MS);
+    var unused = channel.eventLoop().schedule(this::goAway, delayMs, TimeUnit.MILLISECONDS);
+    unused =
+        channel
+            .eventLoop()
+            .schedule(
+                () -> ConnectionProbe.abort(channel), delayMs + GRACE_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private X509Certificate[] chain() {
+    try {
+      return Arrays.stream(connection.sslSession().getPeerCertificates())
+          .map(X509Certificate.class::cast)
+          .toArray(X509Certificate[]::new);
+    } catch (SSLPeerUnverifiedException noCertificate) {
+      return new X509Certificate[0];
+    }
   }
 
   private synchronized void expire(ServerIdentity peer, Verdict verdict) {

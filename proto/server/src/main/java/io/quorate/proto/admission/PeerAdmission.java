@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,6 +70,13 @@ public final class PeerAdmission {
       list = next;
       open.values().forEach(ConnectionCheck::repeat);
     }
+  }
+
+  /**
+   * Ends the accepted connections of servers and clients whose authority was dropped. It blocks.
+   */
+  public void endUntrusted(Predicate<X509Certificate[]> isTrusted) {
+    open.values().forEach(check -> check.endUnless(isTrusted));
   }
 
   /** Checks the caller on a connection that this process has accepted. */

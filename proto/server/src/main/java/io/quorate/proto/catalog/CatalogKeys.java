@@ -68,6 +68,7 @@ public final class CatalogKeys {
 
   public static final String JOIN_TOKENS = "join-token/";
   public static final String MACHINES = "machine/";
+  private static final String MACHINE_SECRETS = "machine-secrets/";
   public static final String MACHINE_TOKENS = "machine-token/";
 
   /** The latest periodic cut of the data groups. It changes up to twice a second. */
@@ -99,6 +100,10 @@ public final class CatalogKeys {
 
   public static String machine(String name) {
     return MACHINES + name;
+  }
+
+  public static String machineSecrets(String name) {
+    return MACHINE_SECRETS + name;
   }
 
   public static String admittedMachine(String name) {

@@ -13,6 +13,10 @@ final class TakeoverKeys {
    * @param keyIds a node's keys, the current one first
    */
   static List<String> trusted(List<String> keyIds, CatalogView view) {
-    return keyIds.subList(0, 1);
+    List<String> retired = view.getCluster().getSecrets().getRetiredBackupKeyIdsList();
+    // While the secrets are replaced, a node still writes under the retired key for a while.
+    return retired.contains(keyIds.get(0))
+        ? keyIds.stream().filter(keyId -> !retired.contains(keyId)).toList()
+        : keyIds.subList(0, 1);
   }
 }

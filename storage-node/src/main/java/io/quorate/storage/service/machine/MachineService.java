@@ -108,8 +108,13 @@ public final class MachineService implements Service {
         server,
         Methods.MACHINES_AUTHORITY,
         ErrorCode.DEADLINE_EXCEEDED,
-        request ->
-            onWorker(() -> AuthorityReply.newBuilder().setPin(authority.current().pin()).build()));
+        request -> onWorker(this::pin));
+  }
+
+  private AuthorityReply pin() {
+    AuthorityReply reply = AuthorityReply.newBuilder().setPin(authority.current().pin()).build();
+    IssuerReadiness.requireCurrent(authority.nodeId(), views.get());
+    return reply;
   }
 
   private <R> CompletionStage<R> onWorker(Supplier<R> work) {
@@ -130,7 +135,7 @@ public final class MachineService implements Service {
     AuthorityConfig config = authority.config();
     CatalogView view = views.get();
     FormatLevel.OPERATIONS.require(view, "registering machines");
-    MachineRequest request = verified(signed, signer);
+    MachineRequest request = verified(signed, signer, view);
     requireIssuable(signed, request, signer);
     MachineChanged decided = decide(change(signed, request));
     MachineReply.Builder reply =
@@ -160,8 +165,13 @@ public final class MachineService implements Service {
           reply
               .setRecoveryFingerprint(authority.recoveryFingerprint())
               .setShared(authority.shared(true));
-      case STATUS -> reply.setRejoin(decided.getRejoin());
-      case CONFIRM_EXPORT, UNRECOGNIZED -> {}
+      case STATUS ->
+          reply
+              .setRejoin(decided.getRejoin())
+              .setSecrets(decided.getSecrets())
+              .addAllRecipients(decided.getRecipientsList());
+      case CONFIRM_SECRETS -> reply.setSecrets(decided.getSecrets());
+      case CONFIRM_EXPORT, CONFIRM_CLIENTS, UNRECOGNIZED -> {}
     }
     return reply.setTimeMs(nowMs.getAsLong()).build();
   }
@@ -214,7 +224,8 @@ public final class MachineService implements Service {
     }
   }
 
-  private MachineRequest verified(SignedMachineRequest signed, MachineAuthority signer) {
+  private MachineRequest verified(
+      SignedMachineRequest signed, MachineAuthority signer, CatalogView view) {
     MachineRequest request;
     try {
       request = MachineRequest.parseFrom(signed.getRequest());
@@ -228,6 +239,7 @@ public final class MachineService implements Service {
         MachineSignatures.publicKey(request.getMachine().getPublicKey()))) {
       throw ErrorCode.PERMISSION_DENIED.error("the request is not signed with its machine key");
     }
+    IssuerReadiness.require(request, signer, authority.nodeId(), view);
     if ((action == Action.REGISTER_FIRST || action == Action.EXPORT)
         && !MachineSignatures.isValid(
             signed.getRequest(),

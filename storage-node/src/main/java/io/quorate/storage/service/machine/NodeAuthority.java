@@ -52,6 +52,10 @@ public final class NodeAuthority {
     this.environment = environment;
   }
 
+  String nodeId() {
+    return config.get().node().id();
+  }
+
   AuthorityConfig config() {
     return config
         .get()

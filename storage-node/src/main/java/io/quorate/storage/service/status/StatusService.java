@@ -32,6 +32,7 @@ import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
 import io.quorate.storage.platform.finding.Findings;
 import io.quorate.storage.service.machine.NodeAuthority;
+import io.quorate.storage.service.machine.SecretsFindings;
 import io.quorate.storage.service.rates.GatewayRegistry;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.grpc.server.GrpcServer;
@@ -163,6 +164,11 @@ public record StatusService(
                 .flatMap(meta -> findings.feed().current())
                 .map(CatalogView::getCluster))
         .ifPresent(status::addFindings);
+    replicas
+        .led(CatalogKeys.GROUP)
+        .flatMap(meta -> findings.feed().current())
+        .map(SecretsFindings::of)
+        .ifPresent(status::addAllFindings);
     ClockFinding.of(clock).ifPresent(status::addFindings);
     eraser.finding().ifPresent(status::addFindings);
     backups.addTo(status, request);

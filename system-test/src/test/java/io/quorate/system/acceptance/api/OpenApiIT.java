@@ -51,6 +51,7 @@ final class OpenApiIT {
           "createMachineToken",
           "revokeMachineToken",
           "removeMachine",
+          "rotateSecrets",
           "promoteMember",
           "replaceMember",
           "drainNode",

@@ -26,6 +26,7 @@ final class AlertsPageTest {
           entry("(backup|archive|restore)_.*|tenant_paused", "docs/operating/BACKUP.md#findings"),
           entry("recovery_file_.*", "docs/operating/BACKUP.md#rebuild-from-the-recovery-file"),
           entry("certificate_.*", "docs/operating/ACCESS.md#renew-certificates"),
+          entry("secrets_.*", "docs/operating/ACCESS.md#replace-the-secrets"),
           entry("long_revisions", "docs/operating/UPGRADING.md#long-revisions"),
           entry("settings_differ", "docs/reference/CLUSTER.md#settings-that-all-nodes-share"),
           entry("settings_rejected", "docs/reference/SETTINGS.md#reload"),

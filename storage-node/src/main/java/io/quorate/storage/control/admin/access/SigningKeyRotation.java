@@ -71,4 +71,25 @@ public final class SigningKeyRotation {
     catalog.put(CatalogKeys.signingKey(key.getKeyId()), key);
     return key.toBuilder().clearPrivateKey().build();
   }
+
+  /**
+   * Deletes all keys, also one that does not sign yet, and adds one that signs at once. No limit
+   * applies, so that an intruder can't prevent it.
+   *
+   * @param sealed a new key, encrypted by the leader
+   * @param masterKeyId that must encrypt it; empty: any
+   */
+  public static void replaceAll(
+      SigningKeyRecord sealed, String masterKeyId, CatalogTransaction catalog) {
+    if (MasterKeys.keyIdOf(sealed.getSealedPrivateKey().toByteArray())
+        .filter(keyId -> masterKeyId.isEmpty() || keyId.equals(masterKeyId))
+        .isEmpty()) {
+      throw conflict(
+          "the leader of meta does not use the cluster's master key; run quorate machine renew on its machine");
+    }
+    catalog.names(CatalogKeys.SIGNING_KEYS, Integer.MAX_VALUE).forEach(catalog::delete);
+    catalog.put(
+        CatalogKeys.signingKey(sealed.getKeyId()),
+        sealed.toBuilder().setCreatedAtMs(catalog.nowMs()).setSignsFromMs(catalog.nowMs()).build());
+  }
 }

@@ -62,6 +62,7 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
       case STATUS -> {
         result.setMachine(authenticate(AuditLog.NO_LINE));
         rejoin(result.getMachine()).ifPresent(result::setRejoin);
+        describeSecrets(result);
         if (request.getShowsKey()) {
           keys().admit(result.getMachine());
         }
@@ -89,6 +90,14 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
                 .setRecoveryFingerprint(request.getRecoveryFingerprint())
                 .build());
       }
+      case CONFIRM_SECRETS -> {
+        secrets().confirm(authenticate(AuditLog.NO_LINE).getName(), request.getStage());
+        result.setSecrets(secrets().status(claimed().getName()));
+      }
+      case CONFIRM_CLIENTS -> {
+        requireNode(authenticate("cluster.confirm_clients"));
+        secrets().confirmClients(request.getStage());
+      }
       case UNRECOGNIZED -> throw AdminErrors.unknownChange();
     }
     result.setAdmittedByKey(keys().isAdmitted(claimed().getName()));
@@ -100,6 +109,22 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
     checkAddress(claimed().getGatewayAddress());
     new MachineMoves(catalog).check(machine, claimed());
     return machine;
+  }
+
+  private void describeSecrets(MachineChanged.Builder result) {
+    result.setSecrets(secrets().status(claimed().getName()));
+    if (request.getListsMachines()) {
+      requireNode(result.getMachine());
+      result.addAllRecipients(catalog.listWritten(CatalogKeys.MACHINES, MachineRecord.parser()));
+    }
+    if (request.getListsCredentials()) {
+      requireNode(result.getMachine());
+      result.getSecretsBuilder().addAllRecentCredentials(new RecentCredentials(catalog).lines());
+    }
+  }
+
+  private SecretsDelivery secrets() {
+    return new SecretsDelivery(catalog);
   }
 
   private MachineKeys keys() {
@@ -212,7 +237,7 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
   private static void requireNode(MachineRecord machine) {
     if (machine.getNodeAddress().isEmpty()) {
       throw ErrorCode.PERMISSION_DENIED.error(
-          "only a machine with a storage node can save a recovery file");
+          "only a machine with a storage node can save a recovery file, or replace the secrets");
     }
   }
 
@@ -223,6 +248,7 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
     catalog.detail("token", MachineTokens.id(token.getDigest()));
     catalog.detail("token_creator", token.getCreator());
     tokens.requireUsable(token, claimed(), registered().isPresent());
+    secrets().requireNoneInFlight();
     boolean ownsName = registered().isPresent() || !token.getGrant().getReplaces().isEmpty();
     boolean hasNode = catalog.getBytes(CatalogKeys.node(claimed().getName())).isPresent();
     if (!ownsName && (ofSameName().isPresent() || (hasNode && !request.getAdopts()))) {

@@ -41,9 +41,14 @@ public record MachineRemoval(CatalogTransaction catalog) {
     requireQuorums(names, downNodes);
     machines.forEach(this::cutOff);
     requireGateway(machines, "");
+    revokeTokens();
+    return machines;
+  }
+
+  /** Revokes all unused machine tokens and join tokens. */
+  public void revokeTokens() {
     new MachineTokenRules(catalog).revokeUnused(token -> true);
     catalog.names(CatalogKeys.JOIN_TOKENS, Integer.MAX_VALUE).forEach(catalog::delete);
-    return machines;
   }
 
   /** Removes a node that has no replicas, and its machine if it has one. */
@@ -64,6 +69,7 @@ public record MachineRemoval(CatalogTransaction catalog) {
   void cutOff(MachineRecord machine) {
     catalog.delete(CatalogKeys.machine(machine.getName()));
     new MachineKeys(catalog).recordRemoval(machine);
+    new SecretsDelivery(catalog).forget(machine.getName());
     JoinSessions.end(machine.getSessionUser(), machine.getSessionId(), catalog);
     NodeChanges.revokeToken(machine.getJoinTokenDigest(), catalog);
     new MachineTokenRules(catalog)

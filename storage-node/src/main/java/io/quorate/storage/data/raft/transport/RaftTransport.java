@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorate.internal.v1.DuplicateProcess;
 import io.quorate.internal.v1.RaftHello;
+import io.quorate.proto.machine.MachineProofs;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.tls.ClusterCertificate;
@@ -11,12 +12,14 @@ import io.quorate.proto.vertx.VertxContexts;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -248,7 +252,8 @@ public final class RaftTransport implements AutoCloseable {
   }
 
   private void accept(GrpcServerRequest<Buffer, Buffer> request) {
-    if (!options.clusterKey().matches(request.headers().get(ClusterKey.HEADER))) {
+    if (!options.clusterKey().matches(request.headers().get(ClusterKey.HEADER))
+        && !hasMachineKey(request.connection())) {
       LOG.warn("a Raft stream without the cluster secret was rejected");
       request.response().status(GrpcStatus.UNAUTHENTICATED).statusMessage("cluster key").end();
       return;
@@ -258,6 +263,21 @@ public final class RaftTransport implements AutoCloseable {
     request.exceptionHandler(e -> greeting.ended("connection lost: " + e.getMessage()));
     request.errorHandler(e -> greeting.ended("stream reset: " + e));
     request.endHandler(ignored -> greeting.ended("ended by the peer"));
+  }
+
+  /**
+   * Such a peer has been admitted by its machine key. It may have another cluster secret, because
+   * processes read that only at their start, and it is replaced while they run.
+   */
+  private static boolean hasMachineKey(HttpConnection connection) {
+    try {
+      return connection.isSsl()
+          && MachineProofs.machineKey(
+                  (X509Certificate) connection.sslSession().getPeerCertificates()[0])
+              .isPresent();
+    } catch (SSLPeerUnverifiedException noCertificate) {
+      return false;
+    }
   }
 
   /** Handles an inbound stream, starting with the peer's hello. Confined to its event loop. */
