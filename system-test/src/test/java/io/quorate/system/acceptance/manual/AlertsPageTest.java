@@ -25,6 +25,7 @@ final class AlertsPageTest {
           entry("cluster_replaced|takeover_.*", "docs/operating/BACKUP.md#the-old-cluster-returns"),
           entry("(backup|archive|restore)_.*|tenant_paused", "docs/operating/BACKUP.md#findings"),
           entry("recovery_file_.*", "docs/operating/BACKUP.md#rebuild-from-the-recovery-file"),
+          entry("machine_removed|admission_relaxed", "docs/operating/ACCESS.md#remove-a-machine"),
           entry("certificate_.*", "docs/operating/ACCESS.md#renew-certificates"),
           entry("secrets_.*", "docs/operating/ACCESS.md#replace-the-secrets"),
           entry("long_revisions", "docs/operating/UPGRADING.md#long-revisions"),
