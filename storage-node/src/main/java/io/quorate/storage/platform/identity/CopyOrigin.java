@@ -59,6 +59,8 @@ public final class CopyOrigin {
       if (Files.exists(file)) {
         Matcher stored = CONTENT.matcher(new String(Files.readAllBytes(file), UTF_8));
         if (stored.matches() && stored.group(1).equals(place)) {
+          // The statement of an abandoned move would hold for a later image of this disk.
+          Files.deleteIfExists(statement);
           return new CopyOrigin(file, place, Long.parseLong(stored.group(2)));
         }
         if (stored.matches() && hasMovedFrom(stored.group(1), directory.path(), statement)) {

@@ -46,6 +46,15 @@ class CopyOriginTest {
   }
 
   @Test
+  void theStatementOfAnAbandonedMoveDoesNotHoldForALaterImage() throws IOException {
+    var unused = start(home, ADDRESS, 100);
+    Files.writeString(home.resolve("moved-from"), "quorate-moved-from 1 10.0.0.1:7101\n");
+
+    assertThat(start(home, ADDRESS, 200)).isEqualTo(100);
+    assertThat(start(home, "10.0.1.1:7101", 300)).isEqualTo(300);
+  }
+
+  @Test
   void copiedFilesAtTheSameAddressAreACopy(@TempDir Path copy) throws IOException {
     var unused = start(home, ADDRESS, 100);
     try (Stream<Path> files = Files.list(home)) {
