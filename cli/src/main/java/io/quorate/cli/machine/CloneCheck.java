@@ -30,7 +30,7 @@ record CloneCheck(MachineFiles files, Machine machine) {
   void requireOwnAddresses(boolean suspectsNeighbours) throws IOException, InterruptedException {
     for (ServerKind server : machine.servers().keySet()) {
       Machine.Addresses addresses = machine.at(server);
-      if (Hosts.isLost(Hosts.of(addresses.listen()))) {
+      if (Hosts.isLost(Hosts.of(addresses.listen())) && !listensAtFloatingAddress(server)) {
         throw CliException.conflict(
             "this machine is set up as %s at %s, but does not have that address, and nothing was changed. If %1$s has moved, run: quorate machine move. If this is a copy of its disk, %s"
                 .formatted(machine.name(), Hosts.of(addresses.listen()), MachineFiles.START_OVER));
@@ -42,6 +42,13 @@ record CloneCheck(MachineFiles files, Machine machine) {
         throw copyOf(addresses.advertised());
       }
     }
+  }
+
+  /** A further host may be at another machine for now, while this one keeps its own address. */
+  private boolean listensAtFloatingAddress(ServerKind server) {
+    return Hosts.contains(machine.hosts(), Hosts.of(machine.at(server).listen()))
+        && Hosts.isLiteral(machine.host(server))
+        && Hosts.isOwn(machine.host(server));
   }
 
   /** Fails if the machine may still run at one of these addresses. Its servers here are stopped. */

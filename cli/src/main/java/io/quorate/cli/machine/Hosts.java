@@ -3,6 +3,7 @@ package io.quorate.cli.machine;
 import io.netty.util.NetUtil;
 import io.quorate.proto.config.HostPort;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -66,7 +67,16 @@ final class Hosts {
   /** Where a server listens that others reach at this host. */
   static String bound(String host) {
     // A name may resolve to loopback here, and a translated address is on no interface.
-    return isLiteral(host) && isOwn(host) ? host : "0.0.0.0";
+    return literal(host).filter(Hosts::isOnInterface).isPresent() ? host : "0.0.0.0";
+  }
+
+  /** A successful bind does not show that, because {@code ip_nonlocal_bind} allows any address. */
+  private static boolean isOnInterface(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static boolean sharePrefix(InetAddress one, InetAddress other, int bits) {

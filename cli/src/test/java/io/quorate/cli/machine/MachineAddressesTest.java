@@ -1,6 +1,7 @@
 package io.quorate.cli.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.util.NetUtil;
@@ -110,6 +111,27 @@ final class MachineAddressesTest {
   void aMachineWithoutItsAddressIsNotTakenForTheOriginal() {
     assertThatThrownBy(() -> new CloneCheck(files, SAVED).requireOwnAddresses(false))
         .hasMessageContainingAll("h1 at 203.0.113.1", "quorate machine move", "Start over");
+  }
+
+  @Test
+  void aMachineWhoseFloatingAddressIsElsewhereIsNoCopy() {
+    Machine standby =
+        new Machine(
+            "h1",
+            List.of("203.0.113.7"),
+            Map.of(
+                ServerKind.GATEWAY,
+                new Machine.Addresses("127.0.0.5:8443", "203.0.113.7:8443", "127.0.0.5:8201")));
+
+    assertThatCode(() -> new CloneCheck(files, standby).requireOwnAddresses(true))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void serversListenOnAllAddressesIfNoInterfaceHasTheirs() {
+    // A multicast address can be bound, as any address can with ip_nonlocal_bind.
+    assertThat(Hosts.bound("233.252.0.1")).isEqualTo("0.0.0.0");
+    assertThat(Hosts.bound("127.0.0.5")).isEqualTo("127.0.0.5");
   }
 
   @Test
