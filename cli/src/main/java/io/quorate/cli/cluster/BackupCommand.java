@@ -17,6 +17,7 @@ import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.BackupCondition;
+import io.quorate.client.admin.BackupFileRequests.AcceptBackup;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.AdoptBackupStore;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
@@ -318,6 +319,28 @@ public final class BackupCommand extends CommandGroup {
     options.print(
         admin.call(new AdoptBackupStore()),
         store -> "The backup store is %s. Make new backups now.".formatted(store.location()));
+  }
+
+  @Command(
+      name = "accept",
+      header = "Trust a backup that the backup key does not authenticate.",
+      description = {
+        "Nodes reject an unencrypted backup, and one of release 0.7.0 or earlier that has reached",
+        "the store after the upgrade. Anyone who can write to the store can have forged it, so",
+        "accept only a backup whose origin you know. An unencrypted backup's archive is accepted too."
+      },
+      footer = "  quorate backup accept acme-20261231-3f9a1c-12")
+  void accept(
+      @Mixin ResultOptions options,
+      @Parameters(
+              paramLabel = "BACKUP",
+              description = "The name of the backup's directory in the store.")
+          String backup) {
+    options.print(
+        options.admin().call(new AcceptBackup(backup)),
+        accepted ->
+            "Accepted %s, a backup of %s from %s."
+                .formatted(accepted.backupId(), accepted.tenant(), accepted.createdAt()));
   }
 
   @Command(

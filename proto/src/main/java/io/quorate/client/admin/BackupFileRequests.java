@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Downloads and uploads of backups as encrypted files. The client's {@code BackupTransfers} sends
- * these requests, and checks the file.
+ * these requests, and checks the file. Files that are copied into the store may need {@link
+ * AcceptBackup}.
  */
 public interface BackupFileRequests {
   /** An id for the examples. */
@@ -32,6 +33,16 @@ public interface BackupFileRequests {
       return "DownloadBackup[backup=" + backup + "]";
     }
   }
+
+  @RequiredPermission(Permission.TENANT_MANAGE)
+  @AdminRoute(
+      value = "POST /admin/v1/backups/{backup}:accept",
+      summary = "Trust a backup that the backup key does not authenticate",
+      description =
+          "For an unencrypted backup with its archive, or one of release 0.7.0 or earlier that has"
+              + " reached the store after the upgrade. The audit log records `backup.accept`.")
+  record AcceptBackup(@Schema(example = "default-20261231-0-1") String backup)
+      implements AdminRequest<BackupInfo> {}
 
   @RequiredPermission(Permission.BACKUP_RESTORE)
   @AdminRoute(

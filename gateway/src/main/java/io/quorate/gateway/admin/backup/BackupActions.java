@@ -1,5 +1,6 @@
 package io.quorate.gateway.admin.backup;
 
+import io.quorate.client.admin.BackupFileRequests.AcceptBackup;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.AdoptBackupStore;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
@@ -15,6 +16,7 @@ import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.AdoptBackupStoreRequest;
+import io.quorate.internal.v1.BackupInventoryChange;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CreateBackupRequest;
@@ -61,6 +63,7 @@ public record BackupActions(
                 .map(found -> found.get(0)));
     routes.serve(DeleteBackup.class, this::delete);
     routes.serve(AdoptBackupStore.class, this::adoptStore);
+    routes.serve(AcceptBackup.class, this::accept);
   }
 
   Future<List<BackupInfo>> list(Principal caller) {
@@ -93,6 +96,16 @@ public record BackupActions(
                 .setAdoptBackupStore(AdoptBackupStoreRequest.getDefaultInstance()))
         .map(CatalogChanged::getBackupStore)
         .map(store -> new BackupStoreInfo(store.getStoreId(), store.getLocation()));
+  }
+
+  private Future<BackupInfo> accept(Call<AcceptBackup> call) {
+    FormatLevel.FLEET.require(catalogs.current(), "accepting a backup");
+    String backupId = call.request().backup();
+    BackupInventoryChange.Builder accepted =
+        BackupInventoryChange.newBuilder().setAcceptedBackupId(backupId);
+    return client
+        .change(call.actor(), CatalogChange.newBuilder().setBackupInventory(accepted))
+        .compose(changed -> find(call, backupId));
   }
 
   /**
