@@ -115,7 +115,7 @@ require_refusals() {
   backup=$(newest_backup 2)
   expect 0 probe 2 "quorate backup extract $backup - --tenant default --config /etc/quorate/node.yaml"
   expect 0 probe 2 "quorate backup extract $old_backup - --tenant default --config /etc/quorate/node.yaml"
-  for file in backup.key master.key cluster.secret; do expect 1 key 1 "$(extract "$backup" $file)"; done
+  for file in backup.key master.key cluster.secret; do expect 6 backup_key_unknown 1 "$(extract "$backup" $file)"; done
 
   step "Starting the expelled machine again"
   on 1 systemctl restart quorate-node quorate-gateway
