@@ -44,6 +44,7 @@ export const ACTIONS = {
   'kv.snapshot': "Save a snapshot in etcd's format",
   'log.truncate': 'Truncate the Raft logs of %',
   'machine.join': 'Register the machine %',
+  'machine.move': 'Move the machine %',
   'machine.remove': 'Remove the machine %',
   'machine.renew': 'Renew the certificates of %',
   'machine_token.create': 'Create the machine token %',

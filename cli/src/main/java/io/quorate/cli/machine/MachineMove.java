@@ -9,7 +9,6 @@ import io.quorate.internal.v1.MachineRequest;
 import io.quorate.proto.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -73,9 +72,7 @@ record MachineMove(
           "warning: --original has no effect on a node that is already configured with its new address; give it on a machine that you have not moved yet");
     }
     if (isConfigured && UnfinishedMove.read(files).isPresent()) {
-      if (to.has(ServerKind.NODE) && new ServerCertificates(files, to).areDue(Instant.now())) {
-        moved.issueCertificates();
-      }
+      resume(moved, withRespondingGatewayFirst(state));
     } else {
       shell.say("Checking the addresses...");
       state = withRespondingGatewayFirst(state);
@@ -92,6 +89,25 @@ record MachineMove(
     }
     register(state);
     return true;
+  }
+
+  /** The cluster may have replaced its secrets, or been out of reach, since the files changed. */
+  private void resume(MovedFiles moved, MachineState state)
+      throws IOException, InterruptedException {
+    boolean hasNode = to.has(ServerKind.NODE);
+    MissedSecrets missed = new MissedSecrets(shell, files, state);
+    boolean serves = hasNode && new ServerUnits(files, to).isReady(ServerKind.NODE);
+    if (!serves && responds(state) && missed.exist()) {
+      ServerUnits.stopAll();
+      missed.install();
+    }
+    if (hasNode && moved.needCertificates()) {
+      moved.issueCertificates();
+    }
+  }
+
+  private boolean responds(MachineState state) throws IOException, InterruptedException {
+    return ClusterTrust.of(files.authorities()).accepts(state.gateways().get(0), PROBE_TIMEOUT);
   }
 
   private boolean isNodeConfigured() throws IOException {
@@ -141,8 +157,7 @@ record MachineMove(
   /** Lets the cluster check the new addresses, and returns the registered ones if it responds. */
   private List<String> check(MachineState state) throws IOException, InterruptedException {
     try {
-      if (!to.has(ServerKind.NODE)
-          || ClusterTrust.of(files.authorities()).accepts(state.gateways().get(0), PROBE_TIMEOUT)) {
+      if (!to.has(ServerKind.NODE) || responds(state)) {
         return addresses(
             MachineClient.of(files, state)
                 .call(MachineClient.request(MachineRequest.Action.CHECK_MOVE))
@@ -169,6 +184,8 @@ record MachineMove(
   private void reconfigure(MovedFiles moved, MachineState state, List<String> registered)
       throws IOException, InterruptedException {
     var texts = new ConfiguredAddresses(files, before.machine()).edited(to);
+    MissedSecrets missed = new MissedSecrets(shell, files, state);
+    boolean isBehind = !registered.isEmpty() && missed.exist();
     List<ServerKind> running = new ArrayList<>();
     for (ServerKind server : to.servers().keySet()) {
       if (ServerUnits.isActive(server)) {
@@ -185,6 +202,9 @@ record MachineMove(
               .distinct()
               .toList());
       Preflight.holdPorts(to).close();
+      if (isBehind) {
+        missed.install();
+      }
       shell.say("Writing the certificates and the configuration...");
       if (to.has(ServerKind.NODE)) {
         moved.issueCertificates();

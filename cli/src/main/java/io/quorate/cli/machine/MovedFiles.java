@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -18,6 +19,18 @@ import java.util.Map;
 record MovedFiles(Shell shell, MachineFiles files, MachineState before, Machine to) {
   /** These certificates serve only until the cluster has issued its own. */
   private static final Duration FIRST_LIFETIME = Duration.ofDays(1);
+
+  /** Whether a certificate is due, or lacks the new address. */
+  boolean needCertificates() throws IOException {
+    ServerCertificates certificates = new ServerCertificates(files, to);
+    for (ServerKind server : to.servers().keySet()) {
+      List<String> hosts = certificates.find(server).map(CertificateRow::hosts).orElse(List.of());
+      if (!Hosts.contains(hosts, to.host(server))) {
+        return true;
+      }
+    }
+    return certificates.areDue(Instant.now());
+  }
 
   /** They keep the old addresses too, so the old configuration works after an interruption. */
   void issueCertificates() throws IOException {

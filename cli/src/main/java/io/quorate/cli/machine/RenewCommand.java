@@ -56,7 +56,9 @@ final class RenewCommand extends ShellCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(isOffline || recoveryFile == null, "--recovery-file needs --offline");
     try (MachineFiles files = MachineFiles.open()) {
-      MachineState state = MachineMove.complete(shell, files, MachineState.require(files));
+      MachineState saved = MachineState.require(files);
+      // A move needs the cluster, which may not start before it has these certificates.
+      MachineState state = isOffline ? saved : MachineMove.complete(shell, files, saved);
       ServerCertificates certificates = new ServerCertificates(files, state.machine());
       certificates.completeReplacements();
       if (!isOffline) {

@@ -123,6 +123,25 @@ final class MachineMoveIT {
     assertThat(on("c", "quorate machine move").err()).contains("b still runs at 127.0.0.4:");
   }
 
+  @Test
+  void aMachineThatHasMissedNewSecretsMoves() throws Exception {
+    join("b", "127.0.0.2", "both");
+    on("b", STOP + " quorate-renew.timer").orFail();
+    on("a", "quorate cluster rotate-secrets --yes --machine-timeout 25s").orFail();
+
+    // An offline renewal starts no server, even after an edit of the address.
+    on("b", "sed -i s/127.0.0.2:/127.0.0.3:/g etc/quorate/*.yaml").orFail();
+    assertThat(on("b", "quorate machine renew --offline").orFail().err())
+        .doesNotContain("Starting");
+
+    assertThat(move("b", "127.0.0.3")).contains("b serves at https://127.0.0.3:");
+    for (String file : List.of("ca.pem", "ca.key", "master.key", "cluster.secret")) {
+      assertThat(home.resolve("b/etc/quorate/" + file))
+          .hasSameTextualContentAs(home.resolve("a/etc/quorate/" + file));
+    }
+    assertThat(on("b", "quorate kv get greeting").orFail().out()).contains("hello");
+  }
+
   private String copyBeganAt(String machine) throws IOException {
     return Files.readString(home.resolve(machine + "/var/lib/quorate/origin"))
         .replaceFirst(".* ", "");
