@@ -3,6 +3,7 @@ package io.quorate.gateway.routing;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.admission.MachineList;
 import io.quorate.proto.admission.PeerAdmission;
 import io.quorate.proto.admission.Verdict;
 import io.quorate.proto.catalog.CatalogAge;
@@ -20,6 +21,7 @@ import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.AlignedTimer;
+import io.quorate.proto.tls.LiveCredentials;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -132,7 +134,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     return now != null && age.isExpired(now.view());
   }
 
-  /** Completes when a node says that this gateway's machine was removed. */
+  /** Completes when the catalog or a node says that this gateway's machine was removed. */
   public Future<Void> removal() {
     return removal.future();
   }
@@ -417,6 +419,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     if (before != null && !CatalogOrder.isNewer(view, before.view())) {
       return;
     }
+    MachineList machines = options.machines().list();
     try {
       TenantDirectory tenants =
           (before == null ? TenantDirectory.EMPTY : before.tenants()).next(view);
@@ -429,6 +432,15 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       return;
     }
     log.info("catalog revision {}, epoch {}, from {}", view.getRevision(), view.getEpoch(), from);
+    // Nodes don't reject a connection from before an adoption, whose certificate has another name.
+    if (!options.machines().list().content().equals(machines.content())
+        && options
+            .tls()
+            .map(LiveCredentials::certificate)
+            .filter(options.machines()::isRemoved)
+            .isPresent()) {
+      removed();
+    }
   }
 
   /** The nodes of the catalog, and the seeds in case all of those are gone. */

@@ -63,6 +63,19 @@ final class GatewayAssessmentTest {
   }
 
   @Test
+  void relaxedAdmissionIsReportedWhileItsGatewayRuns() {
+    add("a", 0, 10);
+    add("b", 0, 10).setAdmitsUnknownMachines(true);
+    add("c", 0, 10).setAdmitsUnknownMachines(true);
+    known.getGatewaysBuilder(2).setSilentMs(7_000);
+
+    assertThat(view().health().findings())
+        .filteredOn(finding -> finding.code().equals("admission_relaxed"))
+        .extracting(Finding::message)
+        .containsExactly("the gateway b admits nodes whose machine keys it does not know");
+  }
+
+  @Test
   void nineTenthsOfALimitDegradeTheHealth() {
     add("a", 8_999, 10_000).setWatches(90);
     add("b", 9_000, 10_000);

@@ -79,6 +79,13 @@ public final class PeerAdmission {
     open.values().forEach(check -> check.endUnless(isTrusted));
   }
 
+  /** Whether a certificate is that of a removed machine's server. Verifies a signature. */
+  public boolean isRemoved(X509Certificate certificate) {
+    return ServerIdentity.of(certificate)
+        .filter(own -> verdict(own) == Verdict.REMOVED)
+        .isPresent();
+  }
+
   /** Checks the caller on a connection that this process has accepted. */
   public Verdict ofCaller(HttpConnection connection) {
     return check(connection, false);
@@ -117,8 +124,13 @@ public final class PeerAdmission {
   }
 
   private ConnectionCheck track(HttpConnection connection, boolean isOutbound) {
+    ServerIdentity peer = identify(connection);
     ConnectionCheck created =
-        new ConnectionCheck(this, connection, identify(connection), isOutbound);
+        new ConnectionCheck(
+            this,
+            connection,
+            peer == null && isOutbound ? ServerIdentity.UNNAMED : peer,
+            isOutbound);
     ConnectionCheck earlier = open.putIfAbsent(connection, created);
     if (earlier != null) {
       return earlier;

@@ -13,6 +13,10 @@ import java.util.Optional;
  * @param keyDigest of its machine's key; empty if the certificate has no valid proof of one
  */
 record ServerIdentity(ClusterCertificate subject, ByteString keyDigest) {
+  /** A called node whose certificate is not that of a server. No machine has this name. */
+  static final ServerIdentity UNNAMED =
+      new ServerIdentity(
+          new ClusterCertificate(ClusterCertificate.Kind.NODE, "(unnamed)"), ByteString.EMPTY);
 
   /** Verifies a signature. Empty unless the certificate is that of a node or a gateway. */
   static Optional<ServerIdentity> of(X509Certificate certificate) {

@@ -26,6 +26,16 @@ class NodeFindingsTest {
           new TreeMap<>(),
           new TreeMap<>());
 
+  @Test
+  void relaxedAdmissionIsReported() {
+    NodeDisks disk = NodeDisks.of(Path.of("."), Optional.empty(), Runnable::run);
+
+    assertThat(
+            new NodeFindings(() -> identity, new CatalogFeed(), disk, Optional.empty(), true)
+                .current())
+        .anyMatch(finding -> finding.getCode().equals("admission_relaxed"));
+  }
+
   /** The file system of /proc has no space, so its reserve is the least one, 16 MiB. */
   @Test
   @EnabledOnOs(OS.LINUX)

@@ -31,10 +31,12 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +45,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,11 +75,13 @@ final class MachineGateTest {
 
   @BeforeEach
   void serve() throws IOException {
+    listen(credentials(CertificateKind.NODE, "h1", key -> proof(Kind.NODE, "h1", key, h1)));
+  }
+
+  private void listen(LiveCredentials node) {
     port =
         vertx
-            .createHttpServer(
-                credentials(CertificateKind.NODE, "h1", key -> proof(Kind.NODE, "h1", key, h1))
-                    .server(new HttpServerOptions()))
+            .createHttpServer(node.server(new HttpServerOptions()))
             .requestHandler(new MachineGate(atNode, this::respond))
             .listen(0, "127.0.0.1")
             .await()
@@ -139,6 +151,48 @@ final class MachineGateTest {
   }
 
   @Test
+  void aRenewedCallerResumesNoSessionOfItsOldCertificate() throws Exception {
+    Path files = Files.createDirectory(directory.resolve("renewed"));
+    LiveCredentials own =
+        LiveCredentials.ofSection(
+            vertx,
+            "tls",
+            issue(files, CertificateKind.GATEWAY, "h2", key -> MachineProof.getDefaultInstance()));
+    HttpClient gateway = client(own);
+    CompletableFuture<?> closed = closure(open(gateway));
+    var unused =
+        issue(files, CertificateKind.GATEWAY, "h2", key -> proof(Kind.GATEWAY, "h2", key, h2));
+    CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+    vertx.setPeriodic(
+        20,
+        timer -> {
+          if (MachineProofs.isIn(own.certificate())) {
+            loaded.complete(true);
+          }
+        });
+    loaded.get(30, TimeUnit.SECONDS);
+
+    atNode.follow(admit("h2", h2));
+
+    closed.get(5, TimeUnit.SECONDS);
+    assertThat(verdict(gateway)).isEqualTo("served");
+  }
+
+  @Test
+  void aCalledNodeCannotAvoidTheCheckWithAnotherSubject() throws Exception {
+    listen(unnamedServer());
+    HttpClient gateway = gateway(key -> proof(Kind.GATEWAY, "h2", key, h2));
+    CompletableFuture<?> closed = closure(open(gateway));
+
+    view.getClusterBuilder().setRequiresMachineKeys(true);
+    atGateway.follow(admit("h2", h2));
+
+    closed.get(5, TimeUnit.SECONDS);
+    assertThatThrownBy(() -> open(gateway)).hasMessageContaining("has no machine key");
+    assertThat(served).hasValue(1);
+  }
+
+  @Test
   void aDirectClientNeedsNoMachine() throws Exception {
     view.getClusterBuilder().setRequiresMachineKeys(true);
     atNode.follow(admit("h2", h2));
@@ -201,7 +255,13 @@ final class MachineGateTest {
   private LiveCredentials credentials(
       CertificateKind kind, String name, Function<PublicKey, MachineProof> proof)
       throws IOException {
-    Path files = Files.createTempDirectory(directory, name);
+    return LiveCredentials.ofSection(
+        vertx, "tls", issue(Files.createTempDirectory(directory, name), kind, name, proof));
+  }
+
+  private TlsFiles issue(
+      Path files, CertificateKind kind, String name, Function<PublicKey, MachineProof> proof)
+      throws IOException {
     KeyPair keys = Signer.newKeys();
     String chain =
         authority.issue(
@@ -211,15 +271,40 @@ final class MachineGateTest {
             keys.getPublic(),
             Signer.Validity.of(Instant.now(), Duration.ofHours(1)),
             ProofExtension.of(proof.apply(keys.getPublic())));
+    return save(files, chain, keys);
+  }
+
+  /**
+   * What a stolen authority can sign: a certificate for the node's host, of no server's subject.
+   */
+  private LiveCredentials unnamedServer() throws Exception {
+    KeyPair keys = Signer.newKeys();
+    X509Certificate issuer = authority.signer().certificate();
+    X509CertificateHolder signed =
+        new JcaX509v3CertificateBuilder(
+                issuer,
+                BigInteger.ONE,
+                issuer.getNotBefore(),
+                issuer.getNotAfter(),
+                new X500Principal("CN=other"),
+                keys.getPublic())
+            .addExtension(
+                Extension.subjectAlternativeName,
+                false,
+                new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")))
+            .build(new JcaContentSignerBuilder("SHA256withECDSA").build(authority.signer().key()));
+    String chain = Pem.of(List.of(new JcaX509CertificateConverter().getCertificate(signed)));
     return LiveCredentials.ofSection(
-        vertx,
-        "tls",
-        new TlsFiles(
-            Files.writeString(files.resolve("own.pem"), chain),
-            Files.writeString(files.resolve("own.key"), Pem.of(keys.getPrivate())),
-            Optional.of(
-                Files.writeString(
-                    files.resolve("ca.pem"), Pem.of(List.of(authority.signer().certificate()))))));
+        vertx, "tls", save(Files.createTempDirectory(directory, "other"), chain, keys));
+  }
+
+  private TlsFiles save(Path files, String chain, KeyPair keys) throws IOException {
+    return new TlsFiles(
+        Files.writeString(files.resolve("own.pem"), chain),
+        Files.writeString(files.resolve("own.key"), Pem.of(keys.getPrivate())),
+        Optional.of(
+            Files.writeString(
+                files.resolve("ca.pem"), Pem.of(List.of(authority.signer().certificate())))));
   }
 
   private static MachineProof proof(Kind kind, String name, PublicKey key, KeyPair machine) {
