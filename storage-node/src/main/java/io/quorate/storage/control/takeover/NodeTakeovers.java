@@ -25,6 +25,7 @@ import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.platform.finding.Findings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ public final class NodeTakeovers {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTakeovers.class);
 
   /** How long a store that does not respond keeps a starting node from serving. */
-  private static final long FIRST_CHECK_SECONDS = 10;
+  private static final Duration FIRST_CHECK_LIMIT = Duration.ofSeconds(10);
 
   private static final long REPORT_TIMEOUT_MS = 3_000;
   private static final long DRAIN_INTERVAL_MS = 1_000;
@@ -53,6 +54,7 @@ public final class NodeTakeovers {
   private final CatalogFeed feed;
   private final Supplier<String> clusterId;
   private final boolean isStoreReadOnly;
+  private final Duration firstCheckLimit;
   private final TakeoverFile file;
   private final Fence fence;
   private final CompletableFuture<Boolean> firstCheck = new CompletableFuture<>();
@@ -63,6 +65,16 @@ public final class NodeTakeovers {
 
   public NodeTakeovers(
       Path dataDirectory, Supplier<String> clusterId, CatalogFeed feed, boolean isStoreReadOnly) {
+    this(dataDirectory, clusterId, feed, isStoreReadOnly, FIRST_CHECK_LIMIT);
+  }
+
+  NodeTakeovers(
+      Path dataDirectory,
+      Supplier<String> clusterId,
+      CatalogFeed feed,
+      boolean isStoreReadOnly,
+      Duration firstCheckLimit) {
+    this.firstCheckLimit = firstCheckLimit;
     this.feed = feed;
     this.clusterId = clusterId;
     this.isStoreReadOnly = isStoreReadOnly;
@@ -85,7 +97,7 @@ public final class NodeTakeovers {
     ofStore = () -> watch.finding().stream().toList();
     var unused =
         firstCheck
-            .completeOnTimeout(false, FIRST_CHECK_SECONDS, TimeUnit.SECONDS)
+            .completeOnTimeout(false, firstCheckLimit.toMillis(), TimeUnit.MILLISECONDS)
             .thenRun(fence::checked);
     if (!hasRecords(store)) {
       firstCheck.complete(true);

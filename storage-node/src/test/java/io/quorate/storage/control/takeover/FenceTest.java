@@ -2,6 +2,7 @@ package io.quorate.storage.control.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Takeover;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
@@ -46,6 +47,17 @@ final class FenceTest {
     fence.add(FIRST);
 
     assertThat(fence.isReplaced()).isFalse();
+  }
+
+  @Test
+  void aKeyStopsNobodyOnceItsReplacementHasBegun() {
+    CatalogView.Builder view = CatalogView.newBuilder();
+    assertThat(TakeoverKeys.trusted(List.of("old", "next"), view.build())).containsExactly("old");
+
+    view.getClusterBuilder().getSecretsBuilder().addRetiredBackupKeyIds("old");
+
+    assertThat(TakeoverKeys.trusted(List.of("old"), view.build())).isEmpty();
+    assertThat(TakeoverKeys.trusted(List.of("old", "next"), view.build())).containsExactly("next");
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.command.Command;
@@ -104,6 +105,14 @@ class GroupReadTest {
                   assertThat(((QuorateException) error).code())
                       .isEqualTo(ErrorCode.REVISION_IN_FUTURE));
     }
+    assertThat(fixture.machine.position().compactRevision()).isZero();
+  }
+
+  @Test
+  void aReplacedClusterRejectsACompaction() {
+    fixture.group.fenceBy(() -> new Outcome.Refused(ErrorCode.CLUSTER_REPLACED, "by a rebuild"));
+
+    assertThatThrownBy(() -> compact(0)).hasMessageContaining("by a rebuild");
     assertThat(fixture.machine.position().compactRevision()).isZero();
   }
 

@@ -76,6 +76,7 @@ final class OpenApiIT {
           "cancelBackupUpload",
           "restoreBackup",
           "restoreCluster",
+          "undoTakeover",
           "restoreInPlace",
           "followJob",
           "planRestore",

@@ -63,6 +63,20 @@ class StoreAuthenticationTest {
     return new InventoryWriter(store(KEY, trust), trust);
   }
 
+  @Test
+  void aStoreThatMustNotBeChangedIsNotSearchedForAnInventory() {
+    BackupStore store =
+        new BackupStore(new DirectoryFiles(directory.resolve("absent")), MasterKeySource.text(KEY));
+    store.guardChanges(
+        name -> {
+          throw ErrorCode.CONFLICT.error("this is a rehearsal");
+        });
+
+    // A search would report the missing directory.
+    assertThatThrownBy(() -> new InventoryWriter(store, UPGRADING).take())
+        .hasMessageContaining("this is a rehearsal");
+  }
+
   private static BackupInfo manifest(String backupId, long sizeBytes) {
     return new BackupInfo(
         2,
