@@ -1,5 +1,6 @@
 package io.quorate.cli.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,10 +22,13 @@ import io.quorate.proto.machine.SecretsWatch;
 import io.quorate.proto.machine.SharedFile;
 import io.quorate.proto.secret.MasterKeys;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -125,6 +129,27 @@ final class NewSecretsTest {
         sealed.toBuilder().setEnvelope(seal(root.signer()).getEnvelope()).build();
     assertThatThrownBy(() -> SecretsSeal.open(changed, "c", 1, key))
         .hasMessageContaining("signature");
+  }
+
+  /** The resource has a machine's public key, its private key, and secrets of format 1. */
+  @Test
+  void theFormatsAreStable() throws IOException {
+    List<String> lines;
+    try (InputStream in =
+        Objects.requireNonNull(NewSecretsTest.class.getResourceAsStream("sealed-secrets-1.txt"))) {
+      lines = new String(in.readAllBytes(), UTF_8).lines().toList();
+    }
+    SealedSecrets sealed = SealedSecrets.parseFrom(Base64.getDecoder().decode(lines.get(2)));
+    files.writePrivate(
+        "secrets.json",
+        "{\"format\": 1, \"cluster_id\": \"c\", \"generation\": 3, \"keys\": 1, \"authority\": 1, \"signer\": \"ab\"}");
+
+    assertThat(
+            SecretsSeal.open(sealed, "c", 1, new MachineKey(lines.get(0), lines.get(1)))
+                .secrets()
+                .getNextMap())
+        .containsExactly(Map.entry("master.key", "golden"));
+    assertThat(InstalledSecrets.read(files, "c").stage()).isEqualTo(SecretsStages.first(3));
   }
 
   @Test

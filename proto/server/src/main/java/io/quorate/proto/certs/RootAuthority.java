@@ -1,13 +1,10 @@
 package io.quorate.proto.certs;
 
-import com.google.protobuf.ByteString;
 import io.quorate.proto.config.ConfigException;
-import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.tls.QuorateRoot;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 
 /**
@@ -17,7 +14,6 @@ import java.util.List;
 public record RootAuthority(Signer.Signed signer) {
   private static final Duration LIFETIME = Duration.ofDays(7_300);
   private static final Duration ISSUER_LIFETIME = Duration.ofDays(3_650);
-  private static final ByteString PURPOSE = ByteString.copyFromUtf8("signed by the root 1\n");
 
   public static RootAuthority create() {
     return new RootAuthority(Signer.root(LIFETIME));
@@ -50,21 +46,6 @@ public record RootAuthority(Signer.Signed signer) {
   /** The text of a {@code ca.pem} with one issuing authority and this root. */
   public String bundle(MachineAuthority issuer) throws IOException {
     return Pem.of(List.of(issuer.signer().certificate(), certificate()));
-  }
-
-  public ByteString sign(ByteString statement) {
-    return MachineSignatures.sign(PURPOSE.concat(statement), signer.key());
-  }
-
-  /** Whether a root among these authorities has signed a statement. No issuing authority counts. */
-  public static boolean hasSigned(
-      Collection<X509Certificate> authorities, ByteString statement, ByteString signature) {
-    return authorities.stream()
-        .filter(QuorateRoot::is)
-        .anyMatch(
-            root ->
-                MachineSignatures.isValid(
-                    PURPOSE.concat(statement), signature, root.getPublicKey()));
   }
 
   @Override

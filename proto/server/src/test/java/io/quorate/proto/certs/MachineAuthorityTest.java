@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFiles;
 import io.quorate.proto.tls.TrustManagers;
@@ -73,18 +72,6 @@ final class MachineAuthorityTest {
     } finally {
       vertx.close().await();
     }
-  }
-
-  @Test
-  void onlyTheRootsSignatureCounts() throws Exception {
-    MachineAuthority issuer = root.newIssuer();
-    List<X509Certificate> bundle = parse(root.bundle(issuer));
-    ByteString text = ByteString.copyFromUtf8("secrets");
-
-    assertThat(RootAuthority.hasSigned(bundle, text, root.sign(text))).isTrue();
-    assertThat(RootAuthority.hasSigned(bundle, text.substring(1), root.sign(text))).isFalse();
-    assertThat(RootAuthority.hasSigned(bundle, text, new RootAuthority(issuer.signer()).sign(text)))
-        .isFalse();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.quorate.storage.cluster.catalog;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.access.TokenClaims;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -38,11 +39,17 @@ public final class SigningKeyPlan {
     List<Guard> guards = new ArrayList<>();
     List<Mutation> changes = new ArrayList<>();
     List<SigningKeyRecord> keys = catalog.view().getSigningKeysList();
+    boolean areLost = masterKeys.filter(known -> areLost(catalog.view(), known)).isPresent();
+    if (areLost) {
+      SigningKeyRecord key = SigningKeys.generate(time.nowMs(), masterKeys);
+      byte[] name = CatalogKeys.bytes(CatalogKeys.signingKey(key.getKeyId()));
+      changes.add(new Mutation(name, false, key.toByteArray()));
+    }
     for (SigningKeyRecord key : keys) {
       String record = CatalogKeys.signingKey(key.getKeyId());
       byte[] name = CatalogKeys.bytes(record);
       Optional<SigningKeyRecord> next =
-          isRevoked(key, keys, time.nowMs())
+          areLost || isRevoked(key, keys, time.nowMs())
               ? Optional.empty()
               : next(key, SigningPeriods.endMs(key, keys), masterKeys, time.earliestMs());
       if (!next.equals(Optional.of(key))) {
@@ -53,6 +60,23 @@ public final class SigningKeyPlan {
       }
     }
     return changes.isEmpty() ? Optional.empty() : Optional.of(new CatalogUpdate(guards, changes));
+  }
+
+  /**
+   * Whether a recovery has taken the catalog back to before its machines dropped a master key, so
+   * that nobody could sign in. In other cases, this node's own file is likelier to be wrong.
+   */
+  private static boolean areLost(CatalogView view, MasterKeys masterKeys) {
+    List<SigningKeyRecord> keys = view.getSigningKeysList();
+    List<String> sealedBy =
+        keys.stream()
+            .flatMap(key -> MasterKeys.keyIdOf(key.getSealedPrivateKey().toByteArray()).stream())
+            .toList();
+    return view.getAdmittedMachinesCount() > 0
+        && keys.stream()
+            .allMatch(key -> key.getCreatedAtMs() < view.getCluster().getRecoveredAtMs())
+        && !sealedBy.isEmpty()
+        && sealedBy.stream().noneMatch(masterKeys.keyIds()::contains);
   }
 
   private static boolean isRevoked(SigningKeyRecord key, List<SigningKeyRecord> keys, long nowMs) {

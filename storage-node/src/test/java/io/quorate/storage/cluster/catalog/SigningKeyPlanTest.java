@@ -1,7 +1,10 @@
 package io.quorate.storage.cluster.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.AdmittedMachine;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.clock.ClusterTime;
@@ -110,6 +113,30 @@ class SigningKeyPlanTest {
                 Optional.of(OLD),
                 new ClusterTime(NOW, aheadMs, aheadMs)))
         .isEmpty();
+  }
+
+  @Test
+  void keysUnderADroppedMasterKeyAreReplacedOnlyAfterARecovery() {
+    Optional<MasterKeys> current = Optional.of(MasterKeys.parse(MasterKeys.newKey()));
+
+    assertThat(plan(ofMachines(NOW + 1), current, NOW + MINUTE).orElseThrow().mutations())
+        .extracting(Mutation::delete)
+        .containsExactly(false, true);
+    assertThat(plan(ofMachines(NOW + 1), Optional.of(OLD), NOW + MINUTE)).isEmpty();
+    assertThatThrownBy(() -> plan(ofMachines(0), current, NOW + MINUTE))
+        .hasMessageContaining("not among this process's master keys");
+  }
+
+  private static CatalogContent ofMachines(long recoveredAtMs) {
+    byte[] cluster =
+        ClusterRecord.newBuilder().setRecoveredAtMs(recoveredAtMs).build().toByteArray();
+    byte[] machine = AdmittedMachine.newBuilder().setName("h1").build().toByteArray();
+    return CatalogContent.of(
+        9,
+        List.of(
+            new CatalogRecord(CatalogKeys.admittedMachine("h1"), machine, 7),
+            new CatalogRecord(CatalogKeys.CLUSTER, cluster, 7),
+            new CatalogRecord(CatalogKeys.signingKey(KEY.getKeyId()), KEY.toByteArray(), 7)));
   }
 
   private static Optional<CatalogUpdate> plan(
