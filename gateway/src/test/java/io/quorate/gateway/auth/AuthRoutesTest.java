@@ -48,7 +48,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -214,18 +213,21 @@ final class AuthRoutesTest {
   }
 
   @Test
-  void moreSignInsThanTheQueueHoldsGet429() {
+  void moreSignInsThanTheQueueHoldsGet429() throws InterruptedException {
     directory.stalled = true;
     List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       answers.add(http.sendAsync(request("/v1/auth/login", ADA, Map.of()), ofString()));
     }
+    // A request that arrived after the release would find room.
+    Eventually.until(() -> answers.stream().filter(CompletableFuture::isDone).count() == 5);
     assertThat(answers)
-        .satisfies(
-            all -> {
-              CompletableFuture<HttpResponse<String>> first = firstOf(all);
-              assertThat(first.get().statusCode()).isEqualTo(429);
-              assertThat(first.get().headers().firstValue("Retry-After")).isPresent();
+        .filteredOn(CompletableFuture::isDone)
+        .extracting(CompletableFuture::join)
+        .allSatisfy(
+            rejected -> {
+              assertThat(rejected.statusCode()).isEqualTo(429);
+              assertThat(rejected.headers().firstValue("Retry-After")).isPresent();
             });
     directory.release();
     long served = answers.stream().filter(answer -> answer.join().statusCode() == 200).count();
@@ -626,13 +628,6 @@ final class AuthRoutesTest {
 
   private static HttpResponse.BodyHandler<String> ofString() {
     return HttpResponse.BodyHandlers.ofString();
-  }
-
-  @SuppressWarnings("unchecked") // a list of one type of future
-  private static <T> CompletableFuture<T> firstOf(List<? extends CompletableFuture<T>> all) {
-    return (CompletableFuture<T>)
-        CompletableFuture.anyOf(all.toArray(CompletableFuture[]::new))
-            .orTimeout(5, TimeUnit.SECONDS);
   }
 
   private static JsonObject json(HttpResponse<String> response) {
