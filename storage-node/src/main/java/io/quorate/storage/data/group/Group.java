@@ -433,6 +433,10 @@ public final class Group implements AutoCloseable {
         .linearizable(StateView::position)
         .thenCompose(
             present -> {
+              Outcome.Refused refused = fence.get();
+              if (refused != null) {
+                throw Refusals.of(refused);
+              }
               // Revisions are unsigned in frames: a negative one is in the future.
               if (Long.compareUnsigned(revision, present.revision()) > 0) {
                 throw Refusals.of(ChangePages.inFuture(revision, present));

@@ -186,6 +186,14 @@ public final class BackupStore implements StoredBackups {
     guard = ofDirectory;
   }
 
+  /** Fails as a change of the directory would, to spare the work that leads up to one. */
+  void requireChangeable(String directory) {
+    Consumer<String> now = guard;
+    if (now != null) {
+      now.accept(directory);
+    }
+  }
+
   /** The configured directory or bucket; empty if there is none. */
   public String location() {
     return Objects.toString(backend.files(), "");

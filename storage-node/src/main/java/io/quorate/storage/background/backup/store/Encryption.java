@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -118,7 +117,9 @@ record Encryption(MasterKeySource keys) {
   }
 
   private static byte[] sealedKey(ByteBuffer head) {
-    return Arrays.copyOfRange(head.array(), Long.BYTES, HEAD_BYTES);
+    byte[] key = new byte[HEAD_BYTES - Long.BYTES];
+    head.get(Long.BYTES, key);
+    return key;
   }
 
   /** No file name has a space. */

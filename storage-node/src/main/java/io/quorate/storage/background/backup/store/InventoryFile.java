@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ final class InventoryFile {
 
   /** What was read so far. */
   Inventory known() {
-    return known.get();
+    return Objects.requireNonNull(known.get());
   }
 
   /** Reads the files of all keys. */

@@ -32,6 +32,7 @@ public final class InventoryWriter {
 
   /** Lists what the node accepts now without an inventory, so that it need not accept more. */
   public void take() {
+    store.requireChangeable(InventoryFile.DIRECTORY);
     store.requireIdentity();
     store.run(() -> save(unlisted()));
   }

@@ -36,6 +36,9 @@ public final class TakeoverChanges {
   private static void record(Takeover found, List<Takeover> takeovers, CatalogTransaction catalog) {
     catalog.describe("takeover.record", "cluster/" + found.getSuccessorId());
     FormatLevels.require(FormatLevel.FLEET, "recording a takeover", catalog);
+    if (!found.getClusterId().equals(catalog.cluster().getClusterId())) {
+      throw AdminErrors.conflict("that takeover has replaced another cluster");
+    }
     if (takeovers.size() >= MAX_RECORDED && isNew(found, takeovers)) {
       takeovers.stream().filter(Takeover::getUndone).findFirst().ifPresent(takeovers::remove);
     }
