@@ -10,6 +10,7 @@ export const ACTIONS = {
   'takeover.record': 'Stop after a takeover',
   'takeover.undo': 'Undo a takeover',
   'backup.adopt_store': 'Adopt a backup store',
+  'backup.accept': 'Accept the backup %',
   'backup.create': 'Back up %',
   'backup.delete': 'Delete the backup %',
   'backup.download': 'Download the backup %',

@@ -1,6 +1,7 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.Admin;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Parameters;
     footer = "  quorate cluster undo-takeover 3f9a1c52-7b1e-4c8a-9d26-5e0f4a7b8c91")
 final class UndoTakeoverCommand extends ResultCommand {
   @Mixin Confirmation confirmation = new Confirmation();
+  @Mixin DryRun dryRun = new DryRun();
 
   @Parameters(
       paramLabel = "CLUSTER",
@@ -26,9 +28,10 @@ final class UndoTakeoverCommand extends ResultCommand {
   @Override
   public Integer call() {
     Admin admin = admin();
-    confirmation.ask(
+    dryRun.confirm(
         shell,
-        "If the rebuilt cluster still runs, two clusters then accept writes with the same API keys.",
+        confirmation,
+        "This cluster would accept writes again. If the rebuilt cluster still runs, two clusters then accept writes with the same API keys.",
         cluster);
     admin.call(new UndoTakeover(cluster));
     shell.say("The takeover is undone. Check quorate cluster health, and then make a backup.");

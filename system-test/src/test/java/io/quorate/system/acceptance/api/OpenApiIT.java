@@ -68,6 +68,7 @@ final class OpenApiIT {
           "cancelJob",
           "getBackup",
           "verifyBackup",
+          "acceptBackup",
           "deleteBackup",
           "downloadBackup",
           "beginBackupUpload",
