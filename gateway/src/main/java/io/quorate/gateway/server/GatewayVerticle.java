@@ -31,6 +31,7 @@ import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.time.AlignedTimer;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -63,7 +64,7 @@ final class GatewayVerticle extends VerticleBase {
 
   /** What all event loops of a gateway share. */
   record Shared(
-      Supplier<GatewayConfig> live,
+      LiveConfig<GatewayConfig> live,
       GatewaySettings settings,
       CatalogWatcher catalog,
       ClusterClock clock,

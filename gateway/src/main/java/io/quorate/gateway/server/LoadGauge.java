@@ -3,12 +3,12 @@ package io.quorate.gateway.server;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.internal.v1.GatewayLoad;
 import io.quorate.proto.guard.PortGuard;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.settings.SoftwareVersion;
-import java.util.function.Supplier;
 
 /** Reads how full this gateway is, for its metrics and its reports. Thread-safe. */
 record LoadGauge(
-    Supplier<GatewayConfig> config,
+    LiveConfig<GatewayConfig> config,
     PortGuard guard,
     GatewayMetrics metrics,
     HealthProbes health,
@@ -25,6 +25,7 @@ record LoadGauge(
         .setMaxWatches(maxWatches)
         .setAdmitsUnknownMachines(config.get().upstream().machines().admitsUnknown())
         .setCertificateRefusal(health.certificateRefusal())
+        .setSettingsRejection(config.rejection())
         .build();
   }
 }

@@ -182,6 +182,7 @@ public record ClusterView(
     findings.addAll(LossAssessment.assess(observation.catalog()));
     findings.addAll(GatewayAssessment.findings(gateways));
     findings.addAll(GatewayAssessment.refusedFiles(observation, groups));
+    findings.addAll(GatewayAssessment.rejectedSettings(observation, groups));
     findings.addAll(GatewayAssessment.relaxedAdmission(observation, groups));
     return findings.worstFirst();
   }

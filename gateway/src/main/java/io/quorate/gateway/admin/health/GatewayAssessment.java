@@ -93,6 +93,25 @@ final class GatewayAssessment {
         .toList();
   }
 
+  /** The gateways that have kept their old settings or keys. */
+  static List<Finding> rejectedSettings(ClusterObservation observation, List<GroupInfo> groups) {
+    return leader(observation, groups).stream()
+        .flatMap(leader -> leader.getGateways().getGatewaysList().stream())
+        .filter(
+            gateway ->
+                !gateway.hasSilentMs() && !gateway.getLoad().getSettingsRejection().isEmpty())
+        .map(
+            gateway ->
+                new Finding(
+                    FindingCollector.WARNING,
+                    "settings_rejected",
+                    gateway.getName(),
+                    "the gateway %s has rejected a file: %s"
+                        .formatted(gateway.getName(), gateway.getLoad().getSettingsRejection()),
+                    "Correct the file before the gateway restarts, and run quorate cluster reload."))
+        .toList();
+  }
+
   static GatewayList list(ClusterObservation observation, List<GroupInfo> groups) {
     NodeStatus leader = leader(observation, groups).orElse(null);
     if (leader == null) {

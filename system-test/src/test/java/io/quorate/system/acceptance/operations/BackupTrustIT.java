@@ -80,6 +80,7 @@ final class BackupTrustIT {
 
     Files.writeString(file, next);
     Await.untilTrue("health reports the file", () -> health().contains("the signing keys need"));
+    Await.untilTrue("health names the gateway", () -> health().contains("has rejected a file"));
     assertThat(failure("cluster reload")).contains("gateway", "the signing keys need");
 
     Files.writeString(file, next + "\n" + old);
@@ -92,7 +93,7 @@ final class BackupTrustIT {
 
     ok("backup delete --yes " + backup);
     ok("cluster reload");
-    assertThat(health()).doesNotContain("settings_rejected");
+    Await.untilTrue("the findings end", () -> !health().contains("settings_rejected"));
   }
 
   /** Adds a backup of a cluster without a key, which an earlier release has written. */
