@@ -9,6 +9,7 @@ import io.quorate.cli.context.SavedSessions;
 import io.quorate.cli.machine.MachineState.Origin;
 import io.quorate.cli.machine.MachineState.Stage;
 import io.quorate.client.Admin;
+import io.quorate.client.admin.BackupFileRequests.AcceptBackup;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MachineRequests.CreateMachineToken;
@@ -80,6 +81,12 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       description =
           "With --recover: the id of the backup to begin with (default: the newest), or the path of a downloaded one, such as ./night.qbackup.")
   @Nullable String backup;
+
+  @Option(
+      names = "--accept-backup",
+      description =
+          "With the id of a --backup: trust it although the backup key does not authenticate it.")
+  boolean acceptsBackup;
 
   @Option(
       names = "--key-file",
@@ -181,9 +188,12 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     Rebuild rebuild =
         recover == null
             ? null
-            : new Rebuild(shell, RecoveryFile.read(recover), backup, at, rehearses);
+            : new Rebuild(shell, RecoveryFile.read(recover), backup, at, acceptsBackup, rehearses);
     boolean hasDownload = rebuild != null && rebuild.download().isPresent();
     UsageChecks.check(hasDownload || keyFile == null, "--key-file needs a downloaded --backup");
+    UsageChecks.check(
+        !acceptsBackup || (backup != null && !hasDownload && !rehearses),
+        "--accept-backup needs the id of a --backup, and changes the store, which --rehearse forbids");
     UsageChecks.check(
         !hasDownload || at == null || at.equals(Rebuild.AT_BACKUP),
         "--at needs the archive, which a downloaded backup lacks");
@@ -270,12 +280,15 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       throws IOException {
     JobInfo job = Rebuild.begun(admin).orElse(null);
     if (job == null) {
+      if (acceptsBackup) {
+        var unused = admin.call(new AcceptBackup(planned.orElseThrow().backup()));
+      }
       job =
           admin.call(
               planned.isPresent() ? planned.get() : rebuild.upload(admin, keyFile, hasStore));
     }
     shell.say(
-        hasStore && !rehearses
+        hasStore && !rehearses && rebuild.file().hasBackupKey()
             ? "Taking over from the old cluster, and restoring it..."
             : "Restoring the cluster...");
     rebuild.await(admin, job);

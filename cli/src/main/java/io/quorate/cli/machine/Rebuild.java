@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param namedBackup the operator's choice: a backup's id, or the path of a downloaded one
  * @param at the operator's choice of a time; {@link #AT_BACKUP} to use no archive
+ * @param acceptsBackup whether the operator trusts the named backup without its authentication
  * @param rehearses whether the old cluster, the store and the recovery file are left alone
  */
 record Rebuild(
@@ -37,6 +38,7 @@ record Rebuild(
     RecoveryFile file,
     @Nullable String namedBackup,
     @Nullable String at,
+    boolean acceptsBackup,
     boolean rehearses) {
   static final String AT_BACKUP = "backup";
   static final String READ_ONLY = "backup.read_only";
@@ -84,6 +86,10 @@ record Rebuild(
     if (rehearses) {
       return;
     }
+    if (!file.hasBackupKey()) {
+      shell.say(
+          "warning: without a backup key or a master key, nothing stops the old cluster. Make sure that none of its machines starts again.");
+    }
     Set<String> origins = new TreeSet<>();
     if (download().isPresent()) {
       // Only a node can read the file's origin, so it may be any cluster with these keys.
@@ -126,13 +132,19 @@ record Rebuild(
         .limit(MAX_NAMED_BACKUPS)
         .map(
             backup ->
-                "\n  %s of %s, cluster %s"
-                    .formatted(backup.backupId(), backup.createdAt(), backup.clusterId()))
+                "\n  %s of %s, cluster %s%s"
+                    .formatted(
+                        backup.backupId(),
+                        backup.createdAt(),
+                        backup.clusterId(),
+                        store.unauthenticated().contains(backup.backupId())
+                            ? ", not authenticated"
+                            : ""))
         .collect(Collectors.joining());
   }
 
   private RestoreCluster request(String backupId, @Nullable String time, boolean takesOver) {
-    return takesOver
+    return takesOver && file.hasBackupKey()
         ? new RestoreCluster(
             backupId, time, JobInfo.HIGH, true, file.isProvisional() ? null : file.clusterId())
         : new RestoreCluster(backupId, time, JobInfo.HIGH);
@@ -201,6 +213,16 @@ record Rebuild(
           ("the store's newest backup, %s, is of another cluster than the recovery file. If that cluster was rebuilt from this one, add --backup %1$s."
                   + " The newest backups are:%2$s")
               .formatted(chosen.backupId(), newestBackups(store)));
+    }
+    if (store.unauthenticated().contains(chosen.backupId()) && !acceptsBackup) {
+      throw CliException.conflict(
+          ("backup %s is not authenticated, so anyone who can write to the store can have forged it."
+                  + " If you trust it, as a backup of an earlier release or of a cluster without a key, add --backup %1$s --accept-backup%2$s."
+                  + " Otherwise name another --backup. The newest backups are:%3$s")
+              .formatted(
+                  chosen.backupId(),
+                  rehearses ? ", which a rehearsal can't do" : "",
+                  newestBackups(store)));
     }
     if (Instant.now().isBefore(Instant.parse(chosen.createdAt()))) {
       throw CliException.conflict(

@@ -162,6 +162,16 @@ record RecoveryFile(
         key);
   }
 
+  /**
+   * Whether backups have a key of their own, or the master key. An adopted cluster may lack both.
+   */
+  boolean hasBackupKey() {
+    return files.containsKey(SharedFile.BACKUP_KEY.fileName())
+        || files.containsKey(SharedFile.MASTER_KEY.fileName())
+        || settings.keySet().stream()
+            .anyMatch(key -> key.startsWith("backup.key_") || key.startsWith("cluster.master_key"));
+  }
+
   /** Whether {@code init} has saved it before the cluster existed. */
   boolean isProvisional() {
     return clusterId.isEmpty();

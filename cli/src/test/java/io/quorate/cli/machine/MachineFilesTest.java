@@ -234,11 +234,11 @@ final class MachineFilesTest {
 
     StoreSummary store = new StoreSummary(stored, true, Map.of("old", Long.MAX_VALUE));
 
-    assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false).plan(store, ""))
+    assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false, false).plan(store, ""))
         .hasMessageContaining("add --backup c");
-    assertThat(new Rebuild(shell, file, "c", null, false).plan(store, ""))
+    assertThat(new Rebuild(shell, file, "c", null, false, false).plan(store, ""))
         .isEqualTo(new RestoreCluster("c", null, "high", true, "old"));
-    assertThat(new Rebuild(shell, file, null, null, false).plan(store, "rebuilt"))
+    assertThat(new Rebuild(shell, file, null, null, false, false).plan(store, "rebuilt"))
         .as("the archive counts, although the file is from before it was on")
         .isEqualTo(new RestoreCluster("b", "latest", "high", true, "old"));
   }
@@ -249,11 +249,31 @@ final class MachineFilesTest {
         RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
     List<BackupInfo> stored = List.of(backup("forged", "old", 2021), backup("a", "old", 2020));
     StoreSummary store =
-        new StoreSummary(stored, true, Map.of(), List.of("forged"), Map.of(), Map.of());
+        new StoreSummary(stored, true, Map.of(), List.of("forged"), List.of(), Map.of(), Map.of());
 
-    assertThat(new Rebuild(shell, file, null, null, false).plan(store, "").backup()).isEqualTo("a");
-    assertThat(new Rebuild(shell, file, "forged", null, false).plan(store, "").backup())
+    assertThat(new Rebuild(shell, file, null, null, false, false).plan(store, "").backup())
+        .isEqualTo("a");
+    assertThat(new Rebuild(shell, file, "forged", null, false, false).plan(store, "").backup())
         .isEqualTo("forged");
+  }
+
+  @Test
+  void aRebuildNeitherPassesOverAnUnauthenticatedBackupNorTakesItWithoutConsent()
+      throws IOException {
+    RecoveryFile file =
+        RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
+    List<BackupInfo> stored = List.of(backup("late", "old", 2021), backup("a", "old", 2020));
+    StoreSummary store =
+        new StoreSummary(stored, true, Map.of(), List.of(), List.of("late"), Map.of(), Map.of());
+
+    for (String named : new String[] {null, "late"}) {
+      assertThatThrownBy(() -> new Rebuild(shell, file, named, null, false, false).plan(store, ""))
+          .hasMessageContaining("add --backup late --accept-backup");
+    }
+    assertThat(new Rebuild(shell, file, "late", null, true, false).plan(store, "").backup())
+        .isEqualTo("late");
+    assertThat(new Rebuild(shell, file, "a", null, false, false).plan(store, "").backup())
+        .isEqualTo("a");
   }
 
   @Test
@@ -266,12 +286,13 @@ final class MachineFilesTest {
             true,
             Map.of(),
             List.of(),
+            List.of(),
             Map.of("rebuilt", new StoreSummary.Servers(0, List.of(), "00ff")),
             Map.of("old", List.of("rebuilt")));
 
     assertThatThrownBy(
             () ->
-                new Rebuild(shell, file, null, null, false)
+                new Rebuild(shell, file, null, null, false, false)
                     .requireOldStopped(store, file.shared(), () -> store))
         .hasMessageContaining("cluster rebuilt has used the backup key 00ff");
   }
@@ -281,10 +302,13 @@ final class MachineFilesTest {
     RecoveryFile file =
         RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
     SharedConfiguration begun =
-        new Rebuild(shell, file, "./a", null, true).configure(file.shared(), Optional.empty());
+        new Rebuild(shell, file, "./a", null, false, true)
+            .configure(file.shared(), Optional.empty());
 
     assertThatThrownBy(
-            () -> new Rebuild(shell, file, "./a", null, false).configure(begun, Optional.of(begun)))
+            () ->
+                new Rebuild(shell, file, "./a", null, false, false)
+                    .configure(begun, Optional.of(begun)))
         .hasMessageContaining("has begun with --rehearse");
   }
 
@@ -317,9 +341,9 @@ final class MachineFilesTest {
                     .replace("prod", "1m")));
     StoreSummary store = new StoreSummary(List.of(backup("a", "old", 2020)), true, Map.of());
 
-    assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false).plan(store, ""))
+    assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false, false).plan(store, ""))
         .hasMessageContaining("--at backup");
-    assertThat(new Rebuild(shell, file, null, Rebuild.AT_BACKUP, false).plan(store, ""))
+    assertThat(new Rebuild(shell, file, null, Rebuild.AT_BACKUP, false, false).plan(store, ""))
         .isEqualTo(new RestoreCluster("a", null, "high", true, "old"));
   }
 

@@ -23,12 +23,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Prints the {@link StoreSummary} of the node configuration in its argument. {@code quorate init}
  * and {@code join} run it with the node's user and variables.
  */
 public final class StoreSummaryMain {
+  private static final int MAX_BACKUPS = 1_000;
+
   private StoreSummaryMain() {}
 
   public static void main(String[] args) {
@@ -50,7 +54,7 @@ public final class StoreSummaryMain {
 
   private static StoreSummary summarize(BackupStore store) throws IOException {
     List<BackupInfo> whole =
-        store.newest(Principal.SYSTEM_TENANT, 1_000).stream()
+        store.newestClaimed(Principal.SYSTEM_TENANT, MAX_BACKUPS).stream()
             .filter(backup -> backup.group() == null)
             .toList();
     Map<String, Long> ends = new HashMap<>();
@@ -63,12 +67,17 @@ public final class StoreSummaryMain {
                 .ifPresent(end -> ends.put(backup.clusterId(), end));
       }
     }
+    List<BackupInfo> believed = store.newest(Principal.SYSTEM_TENANT, MAX_BACKUPS);
+    Set<String> unauthenticated = new TreeSet<>();
+    whole.forEach(backup -> unauthenticated.add(backup.backupId()));
+    believed.forEach(backup -> unauthenticated.remove(backup.backupId()));
     ClusterFiles files = new ClusterFiles(store);
     return new StoreSummary(
         whole,
-        !store.newest("", 1).isEmpty(),
+        !store.newestClaimed("", 1).isEmpty(),
         ends,
-        underRetiredKeys(whole, store),
+        underRetiredKeys(believed, store),
+        List.copyOf(unauthenticated),
         files.servers(),
         files.successors());
   }
@@ -78,7 +87,7 @@ public final class StoreSummaryMain {
       throws IOException {
     List<String> passed = new ArrayList<>();
     for (BackupInfo backup : newestFirst) {
-      if (backup.upload() == null) {
+      if (backup.upload() == null && backup.group() == null) {
         if (isUnderCurrentKey(backup, store)) {
           return passed;
         }

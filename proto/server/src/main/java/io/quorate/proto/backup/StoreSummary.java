@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param archivedUntilMs by cluster id, the end of the archive; absent if it ends before that
  *     cluster's oldest backup
  * @param underRetiredKeys the backups that are newer than every one under the current key
+ * @param unauthenticated the cluster backups that a node rejects until an administrator accepts
+ *     them
  * @param servers by cluster id; absent for a cluster of release 0.7.0 or earlier
  * @param successors by cluster id, the clusters that have taken over from it
  */
@@ -19,6 +21,7 @@ public record StoreSummary(
     boolean hasBackups,
     Map<String, Long> archivedUntilMs,
     List<String> underRetiredKeys,
+    List<String> unauthenticated,
     Map<String, Servers> servers,
     Map<String, List<String>> successors) {
 
@@ -33,6 +36,6 @@ public record StoreSummary(
   /** The summary of a store with only backups and archives, all under the current key. */
   public StoreSummary(
       List<BackupInfo> clusterBackups, boolean hasBackups, Map<String, Long> archivedUntilMs) {
-    this(clusterBackups, hasBackups, archivedUntilMs, List.of(), Map.of(), Map.of());
+    this(clusterBackups, hasBackups, archivedUntilMs, List.of(), List.of(), Map.of(), Map.of());
   }
 }

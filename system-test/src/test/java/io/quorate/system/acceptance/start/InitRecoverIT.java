@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.start;
 import static io.quorate.system.harness.LocalMachines.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.secret.MasterKeys;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.LocalMachines;
@@ -118,6 +119,40 @@ final class InitRecoverIT {
     assertThat(greeting("b", ofB)).isEqualTo("hello");
     assertThat(home.resolve("b/var/lib/quorate/rebuild-store")).doesNotExist();
     assertThat(home.resolve("b/recovery.json")).content().doesNotContain("backup.directory");
+  }
+
+  @Test
+  void aClusterWithoutKeysIsRebuiltAndItsBackupNeedsConsentOnceThereIsAKey() throws Exception {
+    Files.writeString(home.resolve("b/night.key"), MasterKeys.newKey());
+    on(
+            "a",
+            "quorate backup download $(ls ../store | grep ^system- | sort | tail -1) ../b/own.qbackup --key-file ../b/night.key")
+        .orFail();
+    on("a", STOP + "; rm -r ../store/*").orFail();
+    // An adopted cluster can have such a file.
+    Path file = home.resolve("b/recovery.json");
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replaceAll("\"(master|backup)\\.key\" : \"[^\"]*\",?", "")
+            .replaceAll(",(\\s*})", "$1"));
+
+    String output =
+        on("b", RECOVER + " --backup ./own.qbackup --key-file night.key" + ofB + " 2>&1")
+            .orFail()
+            .out();
+
+    assertThat(output).contains("nothing stops the old cluster");
+    on("b", STOP + "; cp recovery.json ../c").orFail();
+    String ofC = options("c");
+    String withKey = RECOVER + " --set 'backup.key_command=echo " + MasterKeys.newKey() + "'" + ofC;
+    String error = on("c", withKey).err();
+    assertThat(error).contains("is not authenticated");
+
+    on("c", withKey + error.replaceFirst("(?s).* add( --backup \\S+ --accept-backup).*", "$1"))
+        .orFail();
+
+    assertThat(greeting("c", ofC)).isEqualTo("hello");
   }
 
   private String greeting(String machine, String options) throws Exception {

@@ -384,6 +384,21 @@ public final class BackupStore implements StoredBackups {
     return BackupListing.newest(backupIds(), id -> find(id, isForStaff), tenant, limit);
   }
 
+  /**
+   * As {@link #newest} for the staff, but with the backups that an administrator has yet to accept.
+   * Anyone who can write to the store can have forged those.
+   */
+  public List<BackupInfo> newestClaimed(String tenant, int limit) {
+    return BackupListing.newest(
+        backupIds(), id -> find(id, true).or(() -> findWithoutMac(id)), tenant, limit);
+  }
+
+  private Optional<BackupInfo> findWithoutMac(String backupId) {
+    return findManifest(backupId)
+        .filter(found -> !found.hasMac() && found.matchesId())
+        .map(Manifest::claimed);
+  }
+
   /** The manifest of a cluster's backup lists every tenant, and can take megabytes. */
   public static int heapBytes(BackupInfo backup) {
     return ITEM_BYTES
