@@ -63,7 +63,7 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
     long waitMs = lineage.stream().mapToLong(id -> waitMs(id, before)).max().orElse(0);
     if (waitMs > 0) {
       shell.say(
-          "The old cluster was running a moment ago. It must not write to the store for %s more seconds."
+          "Checking for %s seconds that the old cluster does not write to the store..."
               .formatted(waitMs / 1_000 + 1));
       TimeUnit.MILLISECONDS.sleep(waitMs);
       StoreSummary after = store.read();
@@ -143,12 +143,12 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
             .formatted(clusterId, nodes.isEmpty() ? "" : ", such as " + String.join(", ", nodes)));
   }
 
-  private long waitMs(String clusterId, StoreSummary store) {
-    long periodMs =
-        DELAY_MS
-            + (store.servers().containsKey(clusterId)
-                ? Takeovers.HEARTBEAT_INTERVAL.toMillis()
-                : archiveIntervalMs);
+  /** A heartbeat that looks old proves nothing, because a new machine's clock may be wrong. */
+  long waitMs(String clusterId, StoreSummary store) {
+    if (store.servers().containsKey(clusterId)) {
+      return DELAY_MS + Takeovers.HEARTBEAT_INTERVAL.toMillis();
+    }
+    long periodMs = DELAY_MS + archiveIntervalMs;
     return Math.min(
         periodMs, lastWriteMs(clusterId, store) + periodMs - System.currentTimeMillis());
   }

@@ -13,6 +13,7 @@ import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.backup.StoreSummary;
+import io.quorate.proto.backup.Takeovers;
 import io.quorate.proto.certs.CertificateKind;
 import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.certs.Pem;
@@ -295,6 +296,19 @@ final class MachineFilesTest {
                 new Rebuild(shell, file, null, null, false, false)
                     .requireOldStopped(store, file.shared(), () -> store))
         .hasMessageContaining("cluster rebuilt has used the backup key 00ff");
+  }
+
+  @Test
+  void aRebuildWaitsForTheNextHeartbeatEvenIfItsClockIsAhead() throws IOException {
+    RecoveryFile file =
+        RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
+    long anHourAgoMs = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+    var servers = Map.of("old", new StoreSummary.Servers(anHourAgoMs, List.of(), null));
+    StoreSummary store =
+        new StoreSummary(List.of(), true, Map.of(), List.of(), List.of(), servers, Map.of());
+
+    assertThat(new OldCluster(shell, file, 0).waitMs("old", store))
+        .isGreaterThan(Takeovers.HEARTBEAT_INTERVAL.toMillis());
   }
 
   @Test
