@@ -7,10 +7,12 @@ import io.quorate.cli.ExitCode;
 import io.quorate.client.Tokens;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
+import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.internal.v1.SignedMachineRequest;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.machine.MachineCipher;
 import io.quorate.proto.machine.MachineSignatures;
 import java.io.IOException;
 import java.net.URI;
@@ -81,6 +83,7 @@ final class MachineClient {
             .mergeMachine(
                 state.machine().toRecord().setPublicKey(state.key().publicBytes()).build())
             .setTimeMs(System.currentTimeMillis())
+            .setSealsShared(true)
             .build()
             .toByteString();
     SignedMachineRequest.Builder signed =
@@ -161,7 +164,12 @@ final class MachineClient {
                       tokens.path("refresh_token").asText(),
                       Instant.now().plusSeconds(tokens.path("expires_in").asLong()))));
     }
-    return reply;
+    return reply.hasSealedShared() ? opened(reply) : reply;
+  }
+
+  private MachineReply opened(MachineReply reply) throws IOException {
+    byte[] shared = state.key().open(reply.getSealedShared(), MachineCipher.SHARED);
+    return reply.toBuilder().setShared(SharedConfiguration.parseFrom(shared)).build();
   }
 
   /** The URL of the gateway that has replied last. */

@@ -3,8 +3,11 @@ package io.quorate.cli.machine;
 import com.google.protobuf.ByteString;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.internal.v1.SecretsEnvelope;
 import io.quorate.proto.certs.Signer;
+import io.quorate.proto.machine.MachineCipher;
 import io.quorate.proto.machine.MachineSignatures;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -37,6 +40,11 @@ record MachineKey(String publicKey, String privateKey) {
       throw new CliException(
           ExitCode.ERROR, "the machine key in " + MachineState.FILE + " is damaged", e);
     }
+  }
+
+  byte[] open(SecretsEnvelope envelope, String context) throws IOException {
+    return MachineCipher.open(
+        envelope, context, publicBytes(), Base64.getDecoder().decode(privateKey));
   }
 
   @Override

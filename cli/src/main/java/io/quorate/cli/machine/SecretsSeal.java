@@ -10,24 +10,17 @@ import io.quorate.internal.v1.SealedSecrets;
 import io.quorate.internal.v1.SecretsEnvelope;
 import io.quorate.proto.certs.Pem;
 import io.quorate.proto.certs.Signer;
+import io.quorate.proto.machine.MachineCipher;
 import io.quorate.proto.machine.MachineSignatures;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
-import org.bouncycastle.crypto.AsymmetricCipherKeyPair;
-import org.bouncycastle.crypto.InvalidCipherTextException;
-import org.bouncycastle.crypto.hpke.HPKE;
-import org.bouncycastle.crypto.util.PrivateKeyFactory;
-import org.bouncycastle.crypto.util.PublicKeyFactory;
 
 /**
- * Encrypts secrets for one machine key with HPKE (RFC 9180), and signs the result. The caller
- * decides whether it trusts the signer. Thread-safe.
+ * Encrypts secrets for one machine key, and signs the result. The caller decides whether it trusts
+ * the signer. Thread-safe.
  */
 final class SecretsSeal {
-  private static final int FORMAT = 1;
-
   /** The leading zero keeps the statement from being a machine's request. */
   private static final ByteString PURPOSE = ByteString.copyFrom("\0machine secrets\n", UTF_8);
 
@@ -50,20 +43,9 @@ final class SecretsSeal {
       throws IOException {
     SecretsEnvelope header = header(clusterId, generation, machineKey);
     try {
-      byte[][] sealed =
-          hpke()
-              .seal(
-                  PublicKeyFactory.createKey(machineKey.toByteArray()),
-                  info(header),
-                  new byte[0],
-                  secrets.toByteArray(),
-                  null,
-                  null,
-                  null);
       ByteString envelope =
           header.toBuilder()
-              .setCiphertext(ByteString.copyFrom(sealed[0]))
-              .setEncapsulation(ByteString.copyFrom(sealed[1]))
+              .mergeFrom(MachineCipher.seal(secrets.toByteString(), context(header), machineKey))
               .build()
               .toByteString();
       return SealedSecrets.newBuilder()
@@ -71,8 +53,8 @@ final class SecretsSeal {
           .setSignature(MachineSignatures.sign(PURPOSE.concat(envelope), signer.key()))
           .setSigner(ByteString.copyFrom(signer.certificate().getEncoded()))
           .build();
-    } catch (InvalidCipherTextException | CertificateException e) {
-      throw new IOException("the secrets can't be encrypted", e);
+    } catch (CertificateException e) {
+      throw new IOException("the signer's certificate can't be encoded", e);
     }
   }
 
@@ -88,7 +70,7 @@ final class SecretsSeal {
       if (!MachineSignatures.isValid(
           PURPOSE.concat(sealed.getEnvelope()), sealed.getSignature(), signer.getPublicKey())) {
         throw new IOException("their signature is invalid");
-      } else if (envelope.getFormat() != FORMAT) {
+      } else if (envelope.getFormat() != MachineCipher.FORMAT) {
         throw new IOException("they need a later version of Quorate");
       } else if (!envelope.toBuilder()
           .clearCiphertext()
@@ -97,24 +79,8 @@ final class SecretsSeal {
           .equals(header)) {
         throw new IOException("they are for another cluster, generation or machine");
       }
-      byte[] plain =
-          hpke()
-              .open(
-                  envelope.getEncapsulation().toByteArray(),
-                  new AsymmetricCipherKeyPair(
-                      PublicKeyFactory.createKey(key.publicBytes().toByteArray()),
-                      PrivateKeyFactory.createKey(Base64.getDecoder().decode(key.privateKey()))),
-                  info(header),
-                  new byte[0],
-                  envelope.getCiphertext().toByteArray(),
-                  null,
-                  null,
-                  null);
-      return new Opened(MachineSecrets.parseFrom(plain), signer);
-    } catch (IOException
-        | CertificateException
-        | InvalidCipherTextException
-        | IllegalArgumentException e) {
+      return new Opened(MachineSecrets.parseFrom(key.open(envelope, context(header))), signer);
+    } catch (IOException | CertificateException | IllegalArgumentException e) {
       throw new CliException(
           ExitCode.NOT_ALLOWED, "the new secrets were not installed: " + e.getMessage(), e);
     }
@@ -122,20 +88,14 @@ final class SecretsSeal {
 
   private static SecretsEnvelope header(String clusterId, long generation, ByteString machineKey) {
     return SecretsEnvelope.newBuilder()
-        .setFormat(FORMAT)
+        .setFormat(MachineCipher.FORMAT)
         .setClusterId(clusterId)
         .setGeneration(generation)
         .setRecipientKey(machineKey)
         .build();
   }
 
-  private static byte[] info(SecretsEnvelope header) {
-    return ("quorate secrets " + header.getClusterId() + " " + header.getGeneration())
-        .getBytes(UTF_8);
-  }
-
-  private static HPKE hpke() {
-    return new HPKE(
-        HPKE.mode_base, HPKE.kem_P256_SHA256, HPKE.kdf_HKDF_SHA256, HPKE.aead_AES_GCM256);
+  private static String context(SecretsEnvelope header) {
+    return "quorate secrets " + header.getClusterId() + " " + header.getGeneration();
   }
 }

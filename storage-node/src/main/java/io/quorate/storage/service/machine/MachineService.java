@@ -25,6 +25,7 @@ import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.machine.MachineCipher;
 import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.machine.TcpProbe;
 import io.quorate.proto.rpc.Methods;
@@ -173,7 +174,26 @@ public final class MachineService implements Service {
       case CONFIRM_SECRETS -> reply.setSecrets(decided.getSecrets());
       case CONFIRM_EXPORT, CONFIRM_CLIENTS, UNRECOGNIZED -> {}
     }
+    if (reply.hasShared() && request.getSealsShared()) {
+      seal(reply, request.getMachine());
+    }
     return reply.setTimeMs(nowMs.getAsLong()).build();
+  }
+
+  /**
+   * Any machine that has seen a request can send it again, even after its expulsion. It must not
+   * get the secrets that have replaced its own.
+   */
+  private static void seal(MachineReply.Builder reply, MachineRecord machine) {
+    try {
+      reply
+          .setSealedShared(
+              MachineCipher.seal(
+                  reply.getShared().toByteString(), MachineCipher.SHARED, machine.getPublicKey()))
+          .clearShared();
+    } catch (IOException | IllegalArgumentException e) {
+      throw ErrorCode.INVALID_ARGUMENT.error("invalid machine key: it is not a P-256 key", e);
+    }
   }
 
   private CatalogChange change(SignedMachineRequest signed, MachineRequest request) {

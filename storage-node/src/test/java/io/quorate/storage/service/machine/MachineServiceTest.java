@@ -33,6 +33,7 @@ import io.quorate.proto.certs.AuthorityChain;
 import io.quorate.proto.certs.Pem;
 import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.certs.Signer;
+import io.quorate.proto.machine.MachineCipher;
 import io.quorate.proto.machine.MachineProofs;
 import io.quorate.proto.machine.MachineSignatures;
 import io.quorate.proto.machine.MachineTokens;
@@ -131,6 +132,15 @@ final class MachineServiceTest {
               .build());
     }
 
+    SharedConfiguration open(MachineReply reply) throws IOException {
+      return SharedConfiguration.parseFrom(
+          MachineCipher.open(
+              reply.getSealedShared(),
+              MachineCipher.SHARED,
+              request.getMachine().getPublicKey(),
+              keys.getPrivate().getEncoded()));
+    }
+
     MachineReply join(ByteString secret) {
       request.setTokenSecret(secret);
       return send(Action.JOIN);
@@ -198,6 +208,22 @@ final class MachineServiceTest {
     assertThat(catalog.audit())
         .extracting(AuditRecord::getAction)
         .endsWith("machine_token.create", "machine.join");
+  }
+
+  @Test
+  void onlyTheMachineCanReadTheSecretsInAReply() throws IOException {
+    String key = Files.readString(directory.resolve("backup.key"));
+    first.request.setSealsShared(true);
+    second.request.setSealsShared(true);
+
+    MachineReply exported = first.sendAsAuthority(Action.EXPORT);
+    MachineReply joined = second.join(token(BOTH));
+
+    assertThat(exported.toByteString().concat(joined.toByteString()).toStringUtf8())
+        .doesNotContain(key, "PRIVATE KEY");
+    assertThat(first.open(exported).getFilesMap()).containsEntry("backup.key", key);
+    assertThat(second.open(joined).getFilesMap()).containsEntry("backup.key", key);
+    assertThatThrownBy(() -> second.open(exported)).hasMessageContaining("can't be decrypted");
   }
 
   @Test
