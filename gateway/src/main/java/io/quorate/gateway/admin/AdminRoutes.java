@@ -22,6 +22,7 @@ import io.quorate.gateway.admin.cluster.MachineDeparture;
 import io.quorate.gateway.admin.cluster.MemberActions;
 import io.quorate.gateway.admin.cluster.MoveActions;
 import io.quorate.gateway.admin.cluster.NodeActions;
+import io.quorate.gateway.admin.cluster.SecretsAction;
 import io.quorate.gateway.admin.cluster.SettingsActions;
 import io.quorate.gateway.admin.cluster.SnapshotActions;
 import io.quorate.gateway.admin.cluster.TakeoverActions;
@@ -88,12 +89,10 @@ public record AdminRoutes(
     new SettingsActions(catalogs, client, nodes, settings).mount(routes);
     new ClusterActions(client, this::view, this::newestView).mount(routes);
     new NodeActions(client, this::view, this::newestView).mount(routes);
-    new MachineActions(
-            client,
-            new AuthorityCalls(catalogs, nodes),
-            clusterTime,
-            new MachineDeparture(nodes, this::newestView))
+    MachineDeparture departure = new MachineDeparture(nodes, this::newestView);
+    new MachineActions(client, new AuthorityCalls(catalogs, nodes), clusterTime, departure)
         .mount(routes);
+    new SecretsAction(client, departure).mount(routes, vertx);
     GroupActions groups = new GroupActions(catalogs, nodes, this::view);
     groups.mount(routes);
     new SnapshotActions(nodes, groups, clusterTime).mount(routes);

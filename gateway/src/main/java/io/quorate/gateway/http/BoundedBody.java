@@ -17,8 +17,9 @@ import io.vertx.ext.web.RoutingContext;
 public final class BoundedBody {
   public static final int MAX_BYTES = 64 << 10;
 
-  /** The route of these paths reads its larger bodies itself, once it knows the caller. */
+  // The routes of these paths read their larger bodies themselves, once they know the caller.
   private static final String UPLOADS = "/admin/v1/backup-uploads/";
+  private static final String SECRETS = "/admin/v1/secrets/rotate";
 
   private final RoutingContext context;
   private final Buffer body = Buffer.buffer();
@@ -34,7 +35,8 @@ public final class BoundedBody {
    */
   public static void read(RoutingContext context) {
     HttpServerRequest request = context.request();
-    if (request.method().equals(HttpMethod.PUT) && context.normalizedPath().startsWith(UPLOADS)) {
+    if ((request.method().equals(HttpMethod.PUT) && context.normalizedPath().startsWith(UPLOADS))
+        || (request.method().equals(HttpMethod.POST) && context.normalizedPath().equals(SECRETS))) {
       context.next();
       return;
     }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * body for which the record has no member is {@link IgnoredInput}. Pure.
  */
 public final class RequestReader {
-  /** The key under which a routing context has a body that is not JSON. */
+  /** The key under which a routing context has a body that its route has read itself. */
   public static final String BYTES = "quorate.bytes";
 
   private RequestReader() {}
@@ -48,7 +48,7 @@ public final class RequestReader {
     ObjectNode request =
         action.takesBytes()
             ? ApiJson.MAPPER.createObjectNode().put(AdminAction.CONTENT, context.<byte[]>get(BYTES))
-            : body(action.membersIn(Location.BODY), bytes(context));
+            : body(action.membersIn(Location.BODY), context.get(BYTES, bytes(context)));
     request.setAll(query(action.membersIn(Location.QUERY), context));
     for (Member member : action.membersIn(Location.HEADER)) {
       List<String> values = context.request().headers().getAll(AdminAction.nameOf(member));

@@ -145,8 +145,8 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   }
 
   /**
-   * Serves requests whose body is bytes, and may be larger than {@link BoundedBody} reads. The
-   * caller is authorized first, and the body counts against its tenant's share of a budget.
+   * Serves requests whose body may be larger than {@link BoundedBody} reads. The caller is
+   * authorized first, and the body counts against its tenant's share of a budget.
    */
   public <R, Q extends AdminRequest<R>> void serveBytes(
       Class<Q> type, Bodies bodies, int maxBytes, Function<Call<Q>, Future<R>> handler) {

@@ -7,7 +7,6 @@ import io.quorate.client.admin.MachineRequests.ListMachineTokens;
 import io.quorate.client.admin.MachineRequests.ListMachines;
 import io.quorate.client.admin.MachineRequests.RemoveMachine;
 import io.quorate.client.admin.MachineRequests.RevokeMachineToken;
-import io.quorate.client.admin.MachineRequests.RotateSecrets;
 import io.quorate.client.admin.MachineTokenInfo;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
@@ -44,7 +43,6 @@ public record MachineActions(
   private static final int GATEWAYS_IN_TOKEN = 3;
 
   public void mount(ActionRoutes routes) {
-    routes.serve(RotateSecrets.class, new SecretsAction(client, departure)::rotate);
     routes.serve(
         CreateMachineToken.class,
         call ->

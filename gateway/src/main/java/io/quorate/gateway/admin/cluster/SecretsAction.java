@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MachineRequests.RotateSecrets;
+import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.http.Bodies;
+import io.quorate.gateway.http.BufferBudget;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.RotateSecretsRequest;
@@ -13,6 +16,7 @@ import io.quorate.internal.v1.RotationPlan;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Job;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.util.Base64;
 import java.util.List;
 
@@ -20,9 +24,22 @@ import java.util.List;
  * Begins a replacement of the secrets. The leader of {@code meta} verifies the plan, and only the
  * machines can decrypt it. One per event loop.
  */
-record SecretsAction(CatalogClient client, MachineDeparture departure) {
+public record SecretsAction(CatalogClient client, MachineDeparture departure) {
+  /** The plan has about 6 KB for each machine. */
+  private static final int MAX_BODY_BYTES = 4 << 20;
 
-  Future<JobInfo> rotate(Call<RotateSecrets> call) {
+  private static final long BUFFERED_BYTES = 16 << 20;
+  private static final long BODY_TIMEOUT_MS = 60_000;
+
+  public void mount(ActionRoutes routes, Vertx vertx) {
+    routes.serveBytes(
+        RotateSecrets.class,
+        new Bodies(vertx, new BufferBudget(BUFFERED_BYTES), BODY_TIMEOUT_MS),
+        MAX_BODY_BYTES,
+        this::rotate);
+  }
+
+  private Future<JobInfo> rotate(Call<RotateSecrets> call) {
     RotateSecretsRequest request;
     List<String> expelled;
     try {
