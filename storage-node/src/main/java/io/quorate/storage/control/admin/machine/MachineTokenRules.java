@@ -105,8 +105,12 @@ record MachineTokenRules(CatalogTransaction catalog) {
   }
 
   void revokeUnused(Predicate<MachineTokenRecord> isAffected) {
+    revokeAll(isAffected.and(token -> token.getUsedBy().isEmpty()));
+  }
+
+  void revokeAll(Predicate<MachineTokenRecord> isAffected) {
     catalog.listWritten(CatalogKeys.MACHINE_TOKENS, MachineTokenRecord.parser()).stream()
-        .filter(token -> token.getUsedBy().isEmpty() && !token.getRevoked())
+        .filter(token -> !token.getRevoked())
         .filter(token -> token.getExpiresAtMs() > catalog.nowMs())
         .filter(isAffected)
         .forEach(token -> put(token.toBuilder().setRevoked(true).build()));

@@ -25,6 +25,11 @@ public record SecretsDelivery(CatalogTransaction catalog) {
     catalog.put(CatalogKeys.machineSecrets(recipient.getName()), recipient.getSecrets());
   }
 
+  /** An expelled machine may have relayed a join, and repeating that would start a new session. */
+  public void revokeUsedTokens() {
+    new MachineTokenRules(catalog).revokeAll(token -> !token.getUsedBy().isEmpty());
+  }
+
   /** Begins a stage, which all machines have yet to confirm. */
   public void enter(SecretsStage stage, SecretsRecord.Builder record) {
     save(

@@ -67,6 +67,7 @@ final class RotationStart {
     SecretsStage first = SecretsStages.first(plan.getGeneration());
     job.getSummaryBuilder().setProgress(SecretsStages.activity(first));
     SecretsDelivery delivery = new SecretsDelivery(catalog);
+    delivery.revokeUsedTokens();
     plan.getRecipientsList().forEach(delivery::store);
     delivery.enter(first, record(plan, before, catalog).setJobId(job.getJobId()));
     return Jobs.save(job, catalog);

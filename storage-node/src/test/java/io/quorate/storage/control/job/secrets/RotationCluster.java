@@ -9,6 +9,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MachineProof;
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.NodeRecord;
@@ -195,6 +196,20 @@ final class RotationCluster {
         .setMachine(identity(machine))
         .setStage(record().getStage());
     return change(change).getMachine().getSecrets();
+  }
+
+  void join(String machine, ByteString tokenSecret) {
+    CatalogChange.Builder change = CatalogChange.newBuilder();
+    change
+        .getMachineBuilder()
+        .getRequestBuilder()
+        .setAction(MachineRequest.Action.JOIN)
+        .setMachine(
+            identity(machine).setNodeAddress(machine + ":1").setGatewayAddress(machine + ":2"))
+        .setTokenSecret(tokenSecret)
+        .setNodeProof(MachineProof.getDefaultInstance())
+        .setGatewayProof(MachineProof.getDefaultInstance());
+    change(change);
   }
 
   /** Lets the machines that run confirm, and takes all steps that follow. */

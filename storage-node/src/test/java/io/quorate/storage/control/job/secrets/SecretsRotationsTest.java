@@ -3,6 +3,7 @@ package io.quorate.storage.control.job.secrets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
@@ -13,6 +14,7 @@ import io.quorate.internal.v1.SecretsStage.Phase;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.machine.MachineTokens;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.service.machine.SecretsFindings;
 import java.util.List;
@@ -35,6 +37,20 @@ final class SecretsRotationsTest {
     assertThat(cluster.machines()).containsExactly("h1", "h2", "h4");
     assertThat(cluster.signingKeyIds()).containsExactly("k1");
     assertThat(cluster.now().cluster().getRequiresMachineKeys()).isTrue();
+  }
+
+  @Test
+  void aJoinThatWasRecordedEarlierCantBeRepeated() {
+    ByteString secret = ByteString.copyFromUtf8("secret");
+    CatalogChange.Builder token = CatalogChange.newBuilder();
+    token.getMachineBuilder().getCreateTokenBuilder().setDigest(MachineTokens.digest(secret));
+    cluster.change(token);
+    cluster.join("h3", secret);
+
+    cluster.begin(cluster.plan("h4"));
+    cluster.settle();
+
+    assertThatThrownBy(() -> cluster.join("h3", secret)).hasMessageContaining("was revoked");
   }
 
   @Test
