@@ -42,6 +42,7 @@ record NewSecrets(SharedConfiguration shared, NewAuthority authority, MachineSec
       throw CliException.conflict(
           "the cluster has no master key; set cluster.master_key_file in all servers first");
     }
+    requireOwnKeysIn(shared, files);
     MachineSecrets.Builder secrets =
         MachineSecrets.newBuilder()
             .setCurrentIssuer(files.authority().pin())
@@ -63,6 +64,21 @@ record NewSecrets(SharedConfiguration shared, NewAuthority authority, MachineSec
     Stream.of(SharedFile.MASTER_KEY, SharedFile.BACKUP_KEY)
         .forEach(file -> SecretsInstall.requireKeyFile(file, generated.in(Phase.USE).keys("")));
     return generated;
+  }
+
+  /** The machine that is being expelled may have sent the reply, and left out a key to keep it. */
+  private static void requireOwnKeysIn(SharedConfiguration shared, MachineFiles files)
+      throws IOException {
+    Map<String, String> own = Adoption.settings(files, ServerKind.NODE);
+    for (SharedFile file : SharedFile.values()) {
+      if (file != SharedFile.STORE_AUTHORITIES
+          && own.containsKey(file.setting())
+          && !shared.containsFiles(file.fileName())) {
+        throw CliException.conflict(
+            "this node has %s, but the one that has replied does not; give all nodes the same keys, or stop the machine that you expel"
+                .formatted(file.setting()));
+      }
+    }
   }
 
   private static SharedFile backupKeyFile(SharedConfiguration shared) {

@@ -93,6 +93,7 @@ final class NewSecretsTest {
   void aMasterKeyThatEncryptsBackupsIsKept() throws IOException {
     SharedConfiguration adopted =
         shared.toBuilder().removeFiles("backup.key").putSettings("backup.directory", "/b").build();
+    new ServerConfigs(files, MACHINE).writeMembers(adopted, "", List.of());
 
     assertThat(generate(adopted).finalFiles().get("master.key"))
         .hasLineCount(2)
@@ -106,6 +107,12 @@ final class NewSecretsTest {
         Stream.generate(MasterKeys::newKey).limit(16).collect(Collectors.joining("\n")));
 
     assertThatThrownBy(() -> generate(shared)).hasMessageContaining("can't take another key");
+  }
+
+  @Test
+  void aReplyCantKeepAKeyFromBeingReplaced() {
+    assertThatThrownBy(() -> generate(shared.toBuilder().removeFiles("backup.key").build()))
+        .hasMessageContaining("backup.key_file");
   }
 
   @Test
