@@ -205,9 +205,9 @@ public final class MachineCommand extends CommandGroup {
             earlier
                 + " lacks the key of this cluster's root; give the file that quorate init or the last change of the root has saved, or leave out --root-from");
       }
-      RecoveryFile.save(file, force, root, MachineClient.of(files, state), files)
-          .missingRoot(files)
-          .ifPresent(shell::say);
+      // Through the root, an expelled machine could forge the file's content.
+      MachineClient client = new MachineClient(ClusterTrust.asServers(files.authorities()), state);
+      RecoveryFile.save(file, force, root, client, files).missingRoot(files).ifPresent(shell::say);
     }
     shell.say(RecoveryFile.advice(file));
   }

@@ -1,11 +1,14 @@
 package io.quorate.cli.machine;
 
 import io.quorate.cli.CliException;
+import io.quorate.internal.v1.SecretsStatus;
 import io.quorate.proto.certs.MachineAuthority;
 import io.quorate.proto.certs.Pem;
 import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.file.TextFile;
+import io.quorate.proto.machine.MachineTokens;
+import io.quorate.proto.machine.SecretsStages;
 import io.quorate.proto.machine.SharedFile;
 import io.quorate.proto.tls.QuorateRoot;
 import java.io.IOException;
@@ -45,9 +48,17 @@ record NewAuthority(String bundle, MachineAuthority issuer, Optional<RootAuthori
   }
 
   /** Uses the root in the recovery file, or creates one for a cluster of release 0.7.0. */
-  static NewAuthority usual(Path recoveryFile, MachineFiles files) throws IOException {
+  static NewAuthority usual(Path recoveryFile, MachineFiles files, SecretsStatus last)
+      throws IOException {
     Optional<RootAuthority> root = RecoveryFile.rootIn(recoveryFile);
     if (root.isPresent() && files.trusts(root.get())) {
+      if (last.getRunning()
+          && !SecretsStages.isSettled(last.getRecord().getStage())
+          && !last.getRecord().getSignerPin().equals(MachineTokens.pin(root.get().certificate()))) {
+        throw CliException.conflict(
+            "%s has the root that job %s is replacing; name the file that its command has saved with --recovery-file, or add --new-root or --authority. To keep the old root, cancel the job first"
+                .formatted(recoveryFile, last.getRecord().getJobId()));
+      }
       return below(root.get());
     }
     X509Certificate current = files.authority().signer().certificate();

@@ -25,6 +25,9 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that replace the cluster's secrets. A repetition follows the job that has begun. */
 public abstract class RotationCommand extends GatewayOptions implements Callable<Integer> {
+  /** After this time, a command is a new request, and not the repetition of an interrupted one. */
+  private static final Duration REPEATABLE_FOR = Duration.ofHours(1);
+
   @Mixin Confirmation confirmation = new Confirmation();
   @Mixin DryRun dryRun = new DryRun();
 
@@ -110,7 +113,7 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
   }
 
   /** Whether the cluster's last replacement does what this command asks for. */
-  private boolean continues(MachineReply cluster, Optional<UnfinishedRotation> own) {
+  boolean continues(MachineReply cluster, Optional<UnfinishedRotation> own) {
     SecretsStatus last = cluster.getSecrets();
     if (!last.getRecord().getExpelledList().containsAll(expels())
         || cluster.getRecipientsList().stream()
@@ -120,10 +123,16 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
     }
     boolean hasSucceeded = last.getResult().equals("ok");
     if (own.isPresent()) {
-      return (last.getRunning() || hasSucceeded) && (own.get().changesRoot() || !replacesRoot());
+      boolean isRepetition =
+          areClientsReady
+              || !expels().isEmpty()
+              || cluster.getTimeMs() - last.getRecord().getStageSinceMs()
+                  < REPEATABLE_FOR.toMillis();
+      return (last.getRunning() || (hasSucceeded && isRepetition))
+          && (own.get().changesRoot() || !replacesRoot());
     }
     return last.getRunning()
-        ? areClientsReady || !replacesRoot()
+        ? !replacesRoot() || (areClientsReady && last.getRecord().getAwaitsClients())
         : hasSucceeded && !expels().isEmpty() && !replacesRoot();
   }
 

@@ -174,14 +174,16 @@ final class RotationProgress {
     if (changesRoot) {
       distribute();
     }
-    Optional<Path> recoveryFile = own.map(UnfinishedRotation::path).filter(Files::exists);
+    Optional<Path> recoveryFile = own.isPresent() ? own.get().committed() : Optional.empty();
+    // Through the root, an expelled machine could forge the recovery file and the summary.
+    MachineClient verified = new MachineClient(ClusterTrust.asServers(authorities), state);
     try (MachineFiles files = MachineFiles.open()) {
       if (recoveryFile.isPresent()) {
-        var unused = RecoveryFile.save(recoveryFile.get(), true, client(), files);
+        var unused = RecoveryFile.save(recoveryFile.get(), true, verified, files);
       }
       MachineReply last =
-          client()
-              .call(MachineClient.request(MachineRequest.Action.STATUS).setListsCredentials(true));
+          verified.call(
+              MachineClient.request(MachineRequest.Action.STATUS).setListsCredentials(true));
       state.knowing(last).save(files);
       new ServerConfigs(files, state.machine()).updateSeeds(last.getNodesList());
       new RotationSummary(shell, files, last.getSecrets())

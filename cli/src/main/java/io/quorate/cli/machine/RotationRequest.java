@@ -10,6 +10,7 @@ import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.MachineRequest;
 import io.quorate.internal.v1.RotationPlan;
 import io.quorate.internal.v1.SecretsStage;
+import io.quorate.internal.v1.SecretsStatus;
 import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.machine.SecretsStages;
 import io.quorate.proto.machine.SharedFile;
@@ -42,7 +43,7 @@ record RotationRequest(
     SecretsStage stage = install.catchUp(cluster).getSecrets().getRecord().getStage();
     List<MachineRecord> all = cluster.getRecipientsList();
     List<MachineRecord> remaining = all.stream().filter(each -> !isExpelled(each)).toList();
-    NewAuthority authority = authority(recoveryFile, all);
+    NewAuthority authority = authority(recoveryFile, all, cluster.getSecrets());
     MachineReply export =
         MachineClient.of(files, state)
             .call(MachineClient.request(MachineRequest.Action.EXPORT), files.authority());
@@ -111,13 +112,14 @@ record RotationRequest(
     return file;
   }
 
-  private NewAuthority authority(Path recoveryFile, List<MachineRecord> all) throws IOException {
+  private NewAuthority authority(Path recoveryFile, List<MachineRecord> all, SecretsStatus last)
+      throws IOException {
     if (options.authority != null) {
       return NewAuthority.in(options.authority, files);
     } else if (options.hasNewRoot) {
       return NewAuthority.below(RootAuthority.create());
     }
-    NewAuthority usual = NewAuthority.usual(recoveryFile, files);
+    NewAuthority usual = NewAuthority.usual(recoveryFile, files, last);
     // Nothing is known about a machine that was removed earlier.
     List<String> suspects =
         options.expels().stream()

@@ -3,6 +3,7 @@ package io.quorate.cli.machine;
 import io.quorate.cli.Shell;
 import io.quorate.internal.v1.SecretsRecord;
 import io.quorate.proto.machine.SharedFile;
+import io.quorate.proto.secret.MasterKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,18 @@ record UnfinishedRotation(
         : Optional.empty();
   }
 
-  Path path() {
+  /** The recovery file, unless it was moved away, or a file with other secrets has its name now. */
+  Optional<Path> committed() throws IOException {
+    if (!Files.exists(path())) {
+      return Optional.empty();
+    }
+    String keys = RecoveryFile.read(path()).files().get(SharedFile.MASTER_KEY.fileName());
+    return keys != null && MasterKeys.parse(keys).keyIds().contains(masterKeyId)
+        ? Optional.of(path())
+        : Optional.empty();
+  }
+
+  private Path path() {
     return Path.of(recoveryFile);
   }
 
