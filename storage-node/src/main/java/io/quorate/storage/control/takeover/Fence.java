@@ -88,6 +88,13 @@ public final class Fence {
     update();
   }
 
+  /** Drops what an earlier cluster has saved on this disk. An empty id is not yet known. */
+  synchronized void dropThoseOfOthers(String clusterId) {
+    if (!clusterId.isEmpty() && active.removeIf(one -> !one.getClusterId().equals(clusterId))) {
+      update();
+    }
+  }
+
   /** Drops a takeover whose key the cluster has retired without this node's knowledge. */
   synchronized void reject(Takeover takeover) {
     if (rejected.size() == MAX_KNOWN) {

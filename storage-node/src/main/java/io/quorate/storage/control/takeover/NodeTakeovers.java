@@ -80,7 +80,12 @@ public final class NodeTakeovers {
     this.isStoreReadOnly = isStoreReadOnly;
     this.file = new TakeoverFile(dataDirectory);
     this.fence = new Fence(file.read(), System::nanoTime);
-    var unused = feed.subscribe(view -> fence.follow(view.getCluster().getTakeoversList()));
+    var unused =
+        feed.subscribe(
+            view -> {
+              fence.dropThoseOfOthers(view.getCluster().getClusterId());
+              fence.follow(view.getCluster().getTakeoversList());
+            });
   }
 
   public Fence fence() {
@@ -114,11 +119,17 @@ public final class NodeTakeovers {
   }
 
   private void poll(TakeoverWatch watch, BackupStore store) {
-    if (hasRecords(store)) {
-      watch.poll(clusterId.get(), feed.tenants().view());
+    List<Takeover> undone = List.of();
+    try {
+      if (hasRecords(store)) {
+        undone = watch.poll(clusterId.get(), feed.tenants().view());
+      }
+    } finally {
+      firstCheck.complete(true);
     }
-    firstCheck.complete(true);
     save();
+    // A change of the store waits for the first check, so this must come after it.
+    watch.delete(undone);
   }
 
   private void beat(ServerHeartbeat heartbeat, BackupStore store, Groups groups) {

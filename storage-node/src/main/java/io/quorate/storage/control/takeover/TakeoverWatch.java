@@ -7,6 +7,7 @@ import io.quorate.proto.backup.Takeovers;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.takeover.ClusterFiles;
 import io.quorate.storage.platform.finding.Findings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks for this cluster's takeovers in the backup store. A failure of the store changes nothing.
- * {@link #poll} is for one thread, which it blocks.
+ * {@link #poll} and {@link #delete} are for one thread, which they block.
  */
 final class TakeoverWatch {
   private static final Logger LOG = LoggerFactory.getLogger(TakeoverWatch.class);
@@ -30,7 +31,8 @@ final class TakeoverWatch {
     this.fence = fence;
   }
 
-  void poll(String clusterId, CatalogView view) {
+  /** Returns the takeovers in the store that have been undone. */
+  List<Takeover> poll(String clusterId, CatalogView view) {
     List<ClusterFiles.Found> records;
     try {
       records = files.takeoversOf(clusterId);
@@ -39,19 +41,17 @@ final class TakeoverWatch {
         LOG.info("backup store not checked for a takeover, serving meanwhile error={}", e.detail());
       }
       isFailing = true;
-      return;
+      return List.of();
     }
     isFailing = false;
     List<String> trusted = TakeoverKeys.trusted(files.store().keyIds(), view);
+    List<Takeover> undone = new ArrayList<>();
     String untrusted = null;
     for (ClusterFiles.Found found : records) {
       Takeover takeover = found.takeover();
       Optional<String> keyId = found.keyIds().stream().filter(trusted::contains).findFirst();
       if (fence.isUndone(takeover)) {
-        // A later rebuild of either cluster must not take the other one for its predecessor.
-        if (!fence.isReplaced()) {
-          files.delete(takeover);
-        }
+        undone.add(takeover);
       } else if (keyId.isPresent()) {
         fence.add(takeover.toBuilder().setKeyId(keyId.get()).build());
       } else {
@@ -59,6 +59,14 @@ final class TakeoverWatch {
       }
     }
     ignored = untrusted;
+    return undone;
+  }
+
+  /** A later rebuild of either cluster must not take the other one for its predecessor. */
+  void delete(List<Takeover> undone) {
+    if (!fence.isReplaced()) {
+      undone.forEach(files::delete);
+    }
   }
 
   Optional<Finding> finding() {

@@ -247,6 +247,9 @@ final class JobRunnerTest {
     if (change.hasMachine()) {
       change.getMachineBuilder().setRemove("h1");
     }
+    if (change.hasTakeover()) {
+      change.getTakeoverBuilder().setUndo("b");
+    }
     Administration.Decision decision =
         new Administration(1, MasterKeySource.NONE, 1)
             .decide(cluster.catalog.records, change.build(), MapCatalog.NOW_MS);
