@@ -66,7 +66,13 @@ public final class MachineService implements Service {
   private static final int THREADS = 2;
   private static final int MAX_QUEUED = 64;
   private static final Set<Action> ISSUING =
-      Set.of(Action.CHECK, Action.JOIN, Action.REGISTER_FIRST, Action.RENEW);
+      Set.of(
+          Action.CHECK,
+          Action.JOIN,
+          Action.REGISTER_FIRST,
+          Action.RENEW,
+          Action.CHECK_MOVE,
+          Action.MOVE);
 
   private final NodeAuthority authority;
   private final Supplier<CatalogView> views;

@@ -60,6 +60,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralSubtree;
+import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -387,6 +395,33 @@ final class MachineServiceTest {
     assertThatThrownBy(() -> first.send(Action.MOVE)).hasMessageContaining("which servers");
     assertThatThrownBy(() -> new Applicant("h1", "10.0.0.9").send(Action.MOVE))
         .hasMessageContaining("not registered");
+  }
+
+  @Test
+  void aMoveToAnAddressThatTheAuthorityForbidsIsNotRecorded() throws Exception {
+    second.request.getMachineBuilder().clearNodeAddress();
+    second.join(token(MachineGrant.newBuilder().setGateway(true).build()));
+    constrainAuthority("10.0.0.0/8");
+
+    second.request.getMachineBuilder().setGatewayAddress("192.0.2.1:8443");
+    assertThatThrownBy(() -> second.send(Action.MOVE)).hasMessageContaining("don't permit 192");
+
+    assertThat(first.send(Action.STATUS).getGatewaysList()).contains("10.0.0.2:8443");
+    assertThatThrownBy(() -> second.send(Action.CHECK_MOVE))
+        .hasMessageContaining("don't permit 192");
+  }
+
+  private void constrainAuthority(String network) throws Exception {
+    GeneralSubtree[] permitted = {
+      new GeneralSubtree(new GeneralName(GeneralName.iPAddress, network))
+    };
+    X509CertificateHolder constrained =
+        new JcaX509v3CertificateBuilder(ca.certificate())
+            .addExtension(Extension.nameConstraints, true, new NameConstraints(permitted, null))
+            .build(new JcaContentSignerBuilder("SHA256withECDSA").build(ca.key()));
+    Files.writeString(
+        directory.resolve("ca.pem"),
+        Pem.of(List.of(new JcaX509CertificateConverter().getCertificate(constrained))));
   }
 
   private static void claimHost(Applicant machine, String host) {
