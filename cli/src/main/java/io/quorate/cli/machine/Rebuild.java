@@ -164,7 +164,11 @@ record Rebuild(
    */
   RestoreCluster plan(StoreSummary store, String newClusterId) {
     BackupInfo backup = choose(store, newClusterId);
-    if (namedBackup == null && !store.underRetiredKeys().isEmpty()) {
+    if (namedBackup == null && store.underRetiredKeys().contains(backup.backupId())) {
+      shell.say(
+          "warning: no backup is under the current backup key, so anyone who has an earlier key and can write to the store can have forged %s. Check the restored data and credentials."
+              .formatted(backup.backupId()));
+    } else if (namedBackup == null && !passedOver(store).isEmpty()) {
       shell.say(
           "warning: newer backups are passed over, because they are not under the current backup key, and may be forged. To trust one, name it with --backup: "
               + String.join(
@@ -191,15 +195,28 @@ record Rebuild(
     return request(backup.backupId(), hasArchive ? "latest" : null, !rehearses);
   }
 
+  /** Until the first backup after a change of the key, those under earlier keys must serve. */
+  private static List<String> passedOver(StoreSummary store) {
+    boolean hasCurrent =
+        store.clusterBackups().stream()
+            .filter(backup -> backup.upload() == null)
+            .map(BackupInfo::backupId)
+            .anyMatch(
+                id ->
+                    !store.underRetiredKeys().contains(id)
+                        && !store.unauthenticated().contains(id));
+    return hasCurrent ? store.underRetiredKeys() : List.of();
+  }
+
   private BackupInfo choose(StoreSummary store, String newClusterId) {
+    List<String> passedOver = passedOver(store);
     BackupInfo chosen =
         store.clusterBackups().stream()
             .filter(backup -> !backup.clusterId().equals(newClusterId))
             .filter(
                 backup ->
                     namedBackup == null
-                        ? backup.upload() == null
-                            && !store.underRetiredKeys().contains(backup.backupId())
+                        ? backup.upload() == null && !passedOver.contains(backup.backupId())
                         : backup.backupId().equals(namedBackup))
             .max(Comparator.comparing(backup -> Instant.parse(backup.createdAt())))
             .orElseThrow(

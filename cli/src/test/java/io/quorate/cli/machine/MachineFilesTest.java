@@ -21,8 +21,10 @@ import io.quorate.proto.certs.RootAuthority;
 import io.quorate.proto.certs.Signer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.machine.SharedFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -256,6 +258,24 @@ final class MachineFilesTest {
         .isEqualTo("a");
     assertThat(new Rebuild(shell, file, "forged", null, false, false).plan(store, "").backup())
         .isEqualTo("forged");
+  }
+
+  @Test
+  void aRebuildWarnsIfNoBackupIsUnderTheCurrentKey() throws IOException {
+    RecoveryFile file =
+        RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
+    List<BackupInfo> stored = List.of(backup("b", "old", 2021), backup("a", "old", 2020));
+    StoreSummary store =
+        new StoreSummary(stored, true, Map.of(), List.of("b", "a"), List.of(), Map.of(), Map.of());
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    Shell recorded =
+        new Shell(Map.of(), shell.in(), shell.out(), new PrintStream(said, true, UTF_8), "");
+
+    assertThat(new Rebuild(recorded, file, null, null, false, false).plan(store, "").backup())
+        .isEqualTo("b");
+    assertThat(said.toString(UTF_8))
+        .contains("no backup is under the current backup key")
+        .doesNotContain("passed over");
   }
 
   @Test

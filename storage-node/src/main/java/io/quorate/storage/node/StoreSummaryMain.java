@@ -14,10 +14,8 @@ import io.quorate.storage.background.backup.takeover.ClusterFiles;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +50,7 @@ public final class StoreSummaryMain {
     }
   }
 
-  private static StoreSummary summarize(BackupStore store) throws IOException {
+  static StoreSummary summarize(BackupStore store) throws IOException {
     List<BackupInfo> whole =
         store.newestClaimed(Principal.SYSTEM_TENANT, MAX_BACKUPS).stream()
             .filter(backup -> backup.group() == null)
@@ -83,32 +81,11 @@ public final class StoreSummaryMain {
   }
 
   /** A machine that was expelled can still write backups under the key that it had. */
-  private static List<String> underRetiredKeys(List<BackupInfo> newestFirst, BackupStore store)
-      throws IOException {
-    List<String> passed = new ArrayList<>();
-    for (BackupInfo backup : newestFirst) {
-      if (backup.upload() == null && backup.group() == null) {
-        if (isUnderCurrentKey(backup, store)) {
-          return passed;
-        }
-        passed.add(backup.backupId());
-      }
-    }
-    return List.of();
-  }
-
-  private static boolean isUnderCurrentKey(BackupInfo backup, BackupStore store)
-      throws IOException {
-    for (BackupInfo.Part part : backup.parts()) {
-      try {
-        String keyId = store.keyIdOf(backup.backupId(), part.file()).orElse(BackupStore.NO_KEY);
-        if (!keyId.equals(store.keyIds().get(0))) {
-          return false;
-        }
-      } catch (NoSuchFileException missing) {
-        // The restore reports the damage, which must not hide the backup from the choice.
-      }
-    }
-    return true;
+  private static List<String> underRetiredKeys(List<BackupInfo> newestFirst, BackupStore store) {
+    return newestFirst.stream()
+        .filter(backup -> backup.upload() == null && backup.group() == null)
+        .map(BackupInfo::backupId)
+        .takeWhile(backupId -> !store.isUnderCurrentKey(backupId))
+        .toList();
   }
 }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param archivedUntilMs by cluster id, the end of the archive; absent if it ends before that
  *     cluster's oldest backup
- * @param underRetiredKeys the backups that are newer than every one under the current key
+ * @param underRetiredKeys the backups that are newer than every one under the current key; all, if
+ *     there is no such one
  * @param unauthenticated the cluster backups that a node rejects until an administrator accepts
  *     them
  * @param servers by cluster id; absent for a cluster of release 0.7.0 or earlier

@@ -246,6 +246,23 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
+  /**
+   * Whether the encrypting key has authenticated a backup's manifest, even if its parts are
+   * damaged. For a manifest without a MAC, the headers of the parts decide.
+   */
+  public boolean isUnderCurrentKey(String backupId) {
+    String current = keyIds().get(0);
+    Manifest manifest = findManifest(backupId).orElse(null);
+    if (manifest == null) {
+      return false;
+    } else if (manifest.hasMac()) {
+      return manifest.keyIds().contains(current)
+          && keys().filter(manifest::isAuthentic).isPresent();
+    }
+    return access(() -> headersOf(backupId)).stream()
+        .allMatch(header -> current.equals(header.keyId().isEmpty() ? NO_KEY : header.keyId()));
+  }
+
   /** The headers of the parts in a backup's directory, whether a manifest lists them or not. */
   List<Encryption.Header> headersOf(String backupId) throws IOException {
     List<Encryption.Header> headers = new ArrayList<>();

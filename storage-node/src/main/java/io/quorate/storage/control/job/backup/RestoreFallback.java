@@ -46,6 +46,10 @@ record RestoreFallback(
       // Owners can't see the backups of the whole cluster.
       boolean isOwner =
           unusable.shards() > 0 && job.getActor().getTenant().equals(unusable.tenant());
+      // An expelled machine can damage the chosen backup, and forge one under its retired key.
+      boolean needsCurrentKey =
+          BackupWorkKind.of(work) == BackupWorkKind.CLUSTER_RESTORE
+              && store.isUnderCurrentKey(unusable.backupId());
       Map<String, BackupLedger.Mark> marks = store.ledger().marks("");
       return store.newest(isOwner ? unusable.tenant() : "", MAX_LISTED).stream()
           .filter(backup -> RestoreChecks.canReplace(backup, unusable, tenantId))
@@ -54,6 +58,7 @@ record RestoreFallback(
                   Optional.ofNullable(marks.get(backup.backupId()))
                       .filter(mark -> mark.isLoss(store.keyIds()))
                       .isEmpty())
+          .filter(backup -> !needsCurrentKey || store.isUnderCurrentKey(backup.backupId()))
           .findFirst()
           .filter(backup -> isSameState(cut(backup, tenantId, wanted.getAtMs()), wanted))
           .map(BackupInfo::backupId);

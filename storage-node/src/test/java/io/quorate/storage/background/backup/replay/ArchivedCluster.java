@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * One history of a cluster with the groups g1 and g2, on fake replicas and a clock that tests move.
  * Two of them that do the same at the same times are copies of each other, until they differ.
  */
-final class ArchivedCluster implements AutoCloseable {
+public final class ArchivedCluster implements AutoCloseable {
   static final String CLUSTER = "c1c2c3c4";
   private static final String META = CatalogKeys.GROUP;
 
@@ -53,7 +53,7 @@ final class ArchivedCluster implements AutoCloseable {
   private long lastCutUntilMs;
   private long removalRevision;
 
-  ArchivedCluster(Path directory, BackupStore store, long startMs) {
+  public ArchivedCluster(Path directory, BackupStore store, long startMs) {
     this.store = store;
     this.nowMs = startMs;
     for (String groupId : List.of(META, "g1", "g2")) {
@@ -100,7 +100,7 @@ final class ArchivedCluster implements AutoCloseable {
   }
 
   /** Half a second later, writes the one key of a group, and records a cut. */
-  void put(String groupId, String value) {
+  public void put(String groupId, String value) {
     nowMs += 500;
     byte[] key = groupId.getBytes(StandardCharsets.UTF_8);
     propose(
@@ -185,7 +185,7 @@ final class ArchivedCluster implements AutoCloseable {
     }
   }
 
-  void archive() {
+  public void archive() {
     groups.keySet().forEach(this::archive);
   }
 
@@ -194,7 +194,7 @@ final class ArchivedCluster implements AutoCloseable {
   }
 
   /** The manifest of a backup of now. Its files are not needed to find changes. */
-  BackupInfo backup() {
+  public BackupInfo backup() {
     String now = Instant.ofEpochMilli(nowMs).toString();
     List<BackupInfo.Part> parts =
         Stream.of("g1", "g2")
