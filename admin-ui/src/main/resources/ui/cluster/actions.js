@@ -258,7 +258,7 @@ export function removeNodeAction(node) {
       undefined,
       `remove-node ${node}`,
     ),
-    effect: 
+    effect:
       'It has no replicas. The other nodes reject it from then on. If init or join has set up its machine, the gateway there stops serving too.',
     word: node,
   };
