@@ -97,7 +97,7 @@ END
 is_newer_backup() { [ "$(newest_backup 2)" != "$old_backup" ]; }
 
 # Prints the status of a request to the expelled gateway. Usage: ask_expelled PATH [OPTION...]
-ask_expelled() { "$hosts" net curl -s -m 30 --noproxy '*' --cacert "$leaked/ca.pem" -o /dev/null -w '%{http_code}' "https://10.0.0.1:8443/$1" "${@:2}"; }
+ask_expelled() { "$hosts" net curl -s -m 30 --noproxy '*' --cacert "$leaked/ca.pem" -o /dev/null -w '%{http_code}' "https://10.0.0.1:$1" "${@:2}"; }
 
 require_refusals() {
   local n file backup
@@ -119,9 +119,10 @@ require_refusals() {
 
   step "Starting the expelled machine again"
   on 1 systemctl restart quorate-node quorate-gateway
-  await "the expelled gateway does not start" ask_expelled livez
-  [ "$(ask_expelled readyz)" = 503 ] || fail "the expelled gateway is ready"
-  [[ $(ask_expelled v1/kv/expelled -XPUT -d x -H "Authorization: Bearer $(<"$work/api.key")") != 2* ]] || fail "the expelled gateway writes"
+  # A drained gateway closes all but its metrics port.
+  await "the expelled gateway does not start" ask_expelled 8201/livez
+  [ "$(ask_expelled 8201/readyz)" = 503 ] || fail "the expelled gateway is ready"
+  [[ $(ask_expelled 8443/v1/kv/expelled -XPUT -d x -H "Authorization: Bearer $(<"$work/api.key")") != 2* ]] || fail "the expelled gateway writes"
 
   step "Trying its machine key and its machine token"
   on 1 systemctl stop quorate-node quorate-gateway quorate-renew.timer
