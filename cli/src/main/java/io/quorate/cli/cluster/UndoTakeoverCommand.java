@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "undo-takeover",
     header = "Accept writes again, although a rebuild has replaced this cluster.",
-    description = "Stop the rebuilt cluster first. The writes that it has accepted are not copied.",
+    description =
+        "Stop the rebuilt cluster a minute earlier. If it returns, it rejects writes. Those that it has accepted are not copied.",
     footer = "  quorate cluster undo-takeover 3f9a1c52-7b1e-4c8a-9d26-5e0f4a7b8c91")
 final class UndoTakeoverCommand extends ResultCommand {
   @Mixin Confirmation confirmation = new Confirmation();
@@ -31,7 +32,7 @@ final class UndoTakeoverCommand extends ResultCommand {
     dryRun.confirm(
         shell,
         confirmation,
-        "This cluster would accept writes again. If the rebuilt cluster still runs, two clusters then accept writes with the same API keys.",
+        "This cluster would accept writes again. The rebuilt cluster would reject them if it returns, and its writes are not copied.",
         cluster);
     admin.call(new UndoTakeover(cluster));
     shell.say("The takeover is undone. Check quorate cluster health, and then make a backup.");

@@ -144,9 +144,7 @@ public final class StatusCommand extends ResultCommand {
                     cluster.name(),
                     cluster.version(),
                     Colours.state(shell, status.health().state()),
-                    status.health().state().equals("no_quorum")
-                        ? ""
-                        : "; it can lose " + Units.count(cluster.failuresTolerated(), "more node")),
+                    outlook(status.health(), cluster)),
             section(
                 "nodes", troubledFirst(status.nodes(), n -> n.findings().isEmpty()), this::text),
             section(
@@ -158,6 +156,15 @@ public final class StatusCommand extends ResultCommand {
             "backup   " + status.lastBackup().text())
         + HealthText.findings(shell, status.health().findings())
         + HealthText.findings(shell, status.health().notices());
+  }
+
+  private static String outlook(Health health, ClusterInfo cluster) {
+    if (health.findings().stream().anyMatch(one -> one.code().equals("cluster_replaced"))) {
+      return "; a rebuild has replaced it, so it rejects writes";
+    }
+    return health.state().equals("no_quorum")
+        ? ""
+        : "; it can lose " + Units.count(cluster.failuresTolerated(), "more node");
   }
 
   private static String text(@Nullable GatewayList gateways) {

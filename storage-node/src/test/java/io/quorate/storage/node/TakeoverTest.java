@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -163,7 +164,9 @@ final class TakeoverTest {
     old.awaitReady();
     operator.put("after");
     TestCluster.eventually(
-        20_000, "deletion", () -> assertThat(files(key).successors()).hasSize(0));
+        20_000,
+        "reversal",
+        () -> assertThat(files(key).successors()).isEqualTo(Map.of("new", List.of(oldId))));
   }
 
   @Test

@@ -22,6 +22,9 @@ public final class Takeovers {
   /** How often a running cluster renews the list of its servers. */
   public static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
+  /** A cluster whose heartbeat has not changed for so long has stopped. */
+  public static final Duration SILENCE = HEARTBEAT_INTERVAL.plusSeconds(20);
+
   /** The pattern of a cluster's id, which is safe in a file's name. */
   public static final String CLUSTER_ID = "[0-9a-z-]{1,64}";
 

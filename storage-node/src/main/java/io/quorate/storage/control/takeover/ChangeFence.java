@@ -3,6 +3,7 @@ package io.quorate.storage.control.takeover;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.MachineRequest.Action;
+import io.quorate.proto.backup.Takeovers;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
@@ -18,7 +19,8 @@ import java.util.function.Predicate;
  *
  * @param isRetired whether a backup key can no longer stop the cluster
  */
-record ChangeFence(Fence fence, boolean isStoreReadOnly, Predicate<String> isRetired)
+record ChangeFence(
+    Fence fence, SuccessorWatch successors, boolean isStoreReadOnly, Predicate<String> isRetired)
     implements CatalogService.Preparation {
   @Override
   public CompletionStage<CatalogChange> prepare(
@@ -28,6 +30,10 @@ record ChangeFence(Fence fence, boolean isStoreReadOnly, Predicate<String> isRet
     if (real.getTakeover().hasReport()
         && isRetired.test(real.getTakeover().getReport().getKeyId())) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error("the takeover is under a retired backup key");
+    } else if (real.getTakeover().hasUndo() && successors.mayRun(real.getTakeover().getUndo())) {
+      throw ErrorCode.CONFLICT.error(
+          "the rebuilt cluster may still run: its heartbeat in the backup store has not been seen unchanged for %s seconds. Stop its servers, and repeat this a minute later"
+              .formatted(Takeovers.SILENCE.toSeconds()));
     } else if (refusal != null && !isAllowed(real)) {
       throw Refusals.of(refusal);
     } else if (isStoreReadOnly && (real.hasCreateBackup() || real.hasRestoreInPlace())) {

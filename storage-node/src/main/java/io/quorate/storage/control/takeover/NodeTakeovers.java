@@ -34,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class NodeTakeovers {
   private final Supplier<String> clusterId;
   private final boolean isStoreReadOnly;
   private final Duration firstCheckLimit;
+  private final Predicate<Groups> leadsMeta;
   private final TakeoverFile file;
   private final Fence fence;
   private final CompletableFuture<Boolean> firstCheck = new CompletableFuture<>();
@@ -65,7 +67,13 @@ public final class NodeTakeovers {
 
   public NodeTakeovers(
       Path dataDirectory, Supplier<String> clusterId, CatalogFeed feed, boolean isStoreReadOnly) {
-    this(dataDirectory, clusterId, feed, isStoreReadOnly, FIRST_CHECK_LIMIT);
+    this(
+        dataDirectory,
+        clusterId,
+        feed,
+        isStoreReadOnly,
+        FIRST_CHECK_LIMIT,
+        groups -> groups.led(CatalogKeys.GROUP).isPresent());
   }
 
   NodeTakeovers(
@@ -73,7 +81,9 @@ public final class NodeTakeovers {
       Supplier<String> clusterId,
       CatalogFeed feed,
       boolean isStoreReadOnly,
-      Duration firstCheckLimit) {
+      Duration firstCheckLimit,
+      Predicate<Groups> leadsMeta) {
+    this.leadsMeta = leadsMeta;
     this.firstCheckLimit = firstCheckLimit;
     this.feed = feed;
     this.clusterId = clusterId;
@@ -95,9 +105,11 @@ public final class NodeTakeovers {
   /** Guards the store and the catalog, and begins the first check. */
   public void start(BackupStore store, CatalogService catalog, Groups groups, LongSupplier nowMs) {
     store.guardChanges(this::requireWritable);
-    catalog.prepareBy(new ChangeFence(fence, isStoreReadOnly, keyId -> isRetired(keyId, store)));
+    SuccessorWatch successors = new SuccessorWatch(System::nanoTime);
+    catalog.prepareBy(
+        new ChangeFence(fence, successors, isStoreReadOnly, keyId -> isRetired(keyId, store)));
     ClusterFiles files = new ClusterFiles(store);
-    TakeoverWatch watch = new TakeoverWatch(files, fence);
+    TakeoverWatch watch = new TakeoverWatch(files, fence, successors);
     ServerHeartbeat heartbeat = new ServerHeartbeat(files, nowMs);
     ofStore = () -> watch.finding().stream().toList();
     var unused =
@@ -107,7 +119,8 @@ public final class NodeTakeovers {
     if (!hasRecords(store)) {
       firstCheck.complete(true);
     }
-    new RepeatedTask("checking the backup store for a takeover", () -> poll(watch, store))
+    new RepeatedTask(
+            "checking the backup store for a takeover", () -> poll(watch, store, groups, nowMs))
         .start(threads, 0, Takeovers.POLL_INTERVAL.toMillis());
     new RepeatedTask(
             "listing the servers in the backup store", () -> beat(heartbeat, store, groups))
@@ -118,7 +131,7 @@ public final class NodeTakeovers {
     return !store.location().isEmpty() && store.keys().isPresent() && !clusterId.get().isEmpty();
   }
 
-  private void poll(TakeoverWatch watch, BackupStore store) {
+  private void poll(TakeoverWatch watch, BackupStore store, Groups groups, LongSupplier nowMs) {
     List<Takeover> undone = List.of();
     try {
       if (hasRecords(store)) {
@@ -128,8 +141,13 @@ public final class NodeTakeovers {
       firstCheck.complete(true);
     }
     save();
+    if (hasRecords(store)) {
+      watch.pollSuccessors();
+    }
     // A change of the store waits for the first check, so this must come after it.
-    watch.delete(undone);
+    if (leadsMeta.test(groups)) {
+      watch.reverse(undone, nowMs.getAsLong());
+    }
   }
 
   private void beat(ServerHeartbeat heartbeat, BackupStore store, Groups groups) {

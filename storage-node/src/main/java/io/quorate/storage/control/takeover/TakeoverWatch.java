@@ -16,17 +16,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks for this cluster's takeovers in the backup store. A failure of the store changes nothing.
- * {@link #poll} and {@link #delete} are for one thread, which they block.
+ * All methods but {@link #finding} are for one thread, which they block.
  */
 final class TakeoverWatch {
   private static final Logger LOG = LoggerFactory.getLogger(TakeoverWatch.class);
 
   private final ClusterFiles files;
   private final Fence fence;
+  private final SuccessorWatch successors;
   private volatile @Nullable String ignored;
   private boolean isFailing;
 
-  TakeoverWatch(ClusterFiles files, Fence fence) {
+  TakeoverWatch(ClusterFiles files, Fence fence, SuccessorWatch successors) {
+    this.successors = successors;
     this.files = files;
     this.fence = fence;
   }
@@ -62,10 +64,29 @@ final class TakeoverWatch {
     return undone;
   }
 
-  /** A later rebuild of either cluster must not take the other one for its predecessor. */
-  void delete(List<Takeover> undone) {
-    if (!fence.isReplaced()) {
-      undone.forEach(files::delete);
+  void pollSuccessors() {
+    if (!isFailing) {
+      successors.poll(
+          fence.active().stream().map(Takeover::getSuccessorId).toList(), files::heartbeatOf);
+    }
+  }
+
+  /** Replaces each by a takeover in the other direction, which stops a successor that returns. */
+  void reverse(List<Takeover> undone, long nowMs) {
+    for (Takeover takeover : fence.isReplaced() ? List.<Takeover>of() : undone) {
+      String own = takeover.getClusterId();
+      if (files.takeoversOf(takeover.getSuccessorId()).stream()
+          .noneMatch(
+              found ->
+                  !found.keyIds().isEmpty() && found.takeover().getSuccessorId().equals(own))) {
+        files.write(
+            Takeover.newBuilder()
+                .setClusterId(takeover.getSuccessorId())
+                .setSuccessorId(own)
+                .setAtMs(nowMs)
+                .build());
+      }
+      files.delete(takeover);
     }
   }
 

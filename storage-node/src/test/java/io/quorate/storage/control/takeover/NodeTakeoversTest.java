@@ -16,11 +16,13 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +108,7 @@ final class NodeTakeoversTest {
     Fence fence = start(NO_LIMIT);
 
     await(() -> fence.refusal() == null);
-    await(() -> records().takeoversOf("a").isEmpty());
+    await(() -> records().successors().equals(Map.of("b", List.of("a"))));
   }
 
   @Test
@@ -146,9 +148,14 @@ final class NodeTakeoversTest {
                     asked.complete(true);
                     var unused = responds.join();
                   }
-                  return method.invoke(directory, arguments);
+                  try {
+                    return method.invoke(directory, arguments);
+                  } catch (InvocationTargetException e) {
+                    throw e.getTargetException();
+                  }
                 });
-    NodeTakeovers node = new NodeTakeovers(data, () -> "a", feed, false, firstCheckLimit);
+    NodeTakeovers node =
+        new NodeTakeovers(data, () -> "a", feed, false, firstCheckLimit, groups -> true);
     nodes.add(node);
     CatalogService catalog =
         new CatalogService(

@@ -78,6 +78,11 @@ public record ClusterFiles(BackupStore store) {
             .toList());
   }
 
+  /** The unchecked content of a cluster's list of servers, which changes while it runs. */
+  public Optional<ByteString> heartbeatOf(String clusterId) {
+    return store.access(() -> bytes(clusterId + SERVERS));
+  }
+
   /** By cluster id, the clusters that have taken over from it under any of this node's keys. */
   public Map<String, List<String>> successors() {
     Map<String, List<String>> successors = new TreeMap<>();
