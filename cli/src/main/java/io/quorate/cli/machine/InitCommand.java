@@ -304,17 +304,22 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
                 rebuild == null ? ClusterOptions.newSecrets(root) : rebuild.file().shared()),
             shell);
     first.checkAuthority(shared);
+    if (rebuild != null) {
+      first.requireSameKeys(cluster.applyTo(rebuild.file().shared(), shell));
+    }
     if (!rehearses) {
       RecoveryFile.requireWritable(recoveryFile(), shared);
     }
     if (rebuild != null) {
       shared = rebuild.configure(shared, unfinished);
-      first.requireSameKeys(cluster.applyTo(rebuild.file().shared(), shell));
       for (Path file :
           Stream.concat(rebuild.download().stream(), Stream.ofNullable(keyFile)).toList()) {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
           throw CliException.notFound("can't read the file " + file);
         }
+      }
+      if (rebuild.download().isPresent() && keyFile == null) {
+        DownloadCheck.requireKey(rebuild.download().get(), shared);
       }
       if (!Preflight.hasStore(shared)) {
         UsageChecks.check(!joinsFirst, "--join-first needs a backup store that the machines share");

@@ -116,11 +116,11 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
   }
 
   /** The old cluster would ignore a takeover under the file's keys. */
-  private static void requireKey(String clusterId, StoreSummary.Servers servers) {
+  static void requireKey(String clusterId, StoreSummary.Servers servers) {
     if (servers.unknownKeyId() != null) {
       throw CliException.conflict(
           ("the recovery file is out of date: cluster %s has used the backup key %s, which the file lacks. Use the newest recovery file."
-                  + " If that is lost, erase all old machines, delete %s/%1$s.servers in the store, and name an earlier --backup")
+                  + " If that is lost, name an earlier --backup. For a real rebuild, also erase all old machines, and delete %s/%1$s.servers in the store")
               .formatted(clusterId, servers.unknownKeyId(), Takeovers.DIRECTORY));
     }
   }
@@ -139,14 +139,14 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
             .sorted()
             .toList();
     shell.say(
-        "warning: the store has no list of the servers of cluster %s, and a takeover does not stop release 0.7.0 or earlier. Make sure that none of its machines starts again%s."
+        "warning: the store has no list of the servers of cluster %s, so it may be of a release that a takeover does not stop. Make sure that none of its machines starts again%s."
             .formatted(clusterId, nodes.isEmpty() ? "" : ", such as " + String.join(", ", nodes)));
   }
 
   /** A heartbeat that looks old proves nothing, because a new machine's clock may be wrong. */
   long waitMs(String clusterId, StoreSummary store) {
     if (store.servers().containsKey(clusterId)) {
-      return DELAY_MS + Takeovers.HEARTBEAT_INTERVAL.toMillis();
+      return Takeovers.SILENCE.toMillis();
     }
     long periodMs = DELAY_MS + archiveIntervalMs;
     return Math.min(

@@ -84,6 +84,10 @@ record Rebuild(
   void requireOldStopped(StoreSummary store, SharedConfiguration shared, OldCluster.Store reader)
       throws IOException, InterruptedException {
     if (rehearses) {
+      StoreSummary.Servers servers = store.servers().get(file.clusterId());
+      if (servers != null && namedBackup == null) {
+        OldCluster.requireKey(file.clusterId(), servers);
+      }
       return;
     }
     if (!file.hasBackupKey()) {

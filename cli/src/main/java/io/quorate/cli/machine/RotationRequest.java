@@ -130,7 +130,11 @@ record RotationRequest(
           suspects.stream().allMatch(name -> find(name, all).isPresent())
               ? String.join(", ", suspects)
                   + " has had a recovery file, which has the root's key; add --new-root, or --keep-root if that file has not leaked"
-              : "the cluster does not have all of these machines; see quorate machine list. For one that was removed earlier, add --new-root, or --keep-root if no recovery file has leaked with it");
+              : "the cluster has no machine named %s; see quorate machine list. Only if it was removed earlier, add --new-root, or --keep-root if no recovery file has leaked with it"
+                  .formatted(
+                      String.join(
+                          " or ",
+                          suspects.stream().filter(name -> find(name, all).isEmpty()).toList())));
     }
     return usual;
   }

@@ -12,6 +12,8 @@ import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -79,13 +81,26 @@ final class InitRecoverIT {
     on("a", LOGIN.formatted(port(ofA))).orFail();
     assertThat(on("a", "quorate kv get greeting --stale").out()).contains("hello");
 
-    on("b", STOP).orFail();
     on("a", LOGIN.formatted(port(ofA)) + " --tenant system").orFail();
+    assertThat(on("a", "quorate status").out().lines().findFirst().orElseThrow())
+        .contains("replaced");
     String successor = health.replaceFirst("(?s).*undo-takeover\\s+([0-9a-f-]{36}).*", "$1");
-    on("a", "quorate cluster undo-takeover --yes " + successor).orFail();
+    String undo = "quorate cluster undo-takeover --yes " + successor;
+    assertThat(on("a", undo).err()).contains("may still run");
+    on("b", STOP).orFail();
+    Await.until(
+        "the undo",
+        Duration.ofMinutes(2),
+        () ->
+            Optional.of(on("a", "sleep 3; " + undo))
+                .filter(run -> run.exitCode() != 0)
+                .map(Object::toString));
     assertThat(on("a", "quorate audit list").out()).contains("takeover.undo");
     on("a", LOGIN.formatted(port(ofA))).orFail();
     Await.untilTrue("a write", () -> put("a").isEmpty());
+
+    on("b", "systemctl start quorate-node quorate-gateway").orFail();
+    Await.untilTrue("the rebuilt cluster's answer", () -> put("b").contains("cluster_replaced"));
   }
 
   @Test
@@ -113,6 +128,13 @@ final class InitRecoverIT {
   @Test
   void aDownloadedBackupRebuildsAClusterWithoutAnyStore() throws Exception {
     on("a", STOP + "; rm -r ../store").orFail();
+    String withOtherKey =
+        Files.readString(home.resolve("b/recovery.json"))
+            .replaceAll("(\"backup\\.key\" : \")[^\"]*", "$1" + MasterKeys.newKey());
+    Files.writeString(home.resolve("b/outdated.json"), withOtherKey);
+    String outdated = RECOVER.replace("recovery.json", "outdated.json");
+    assertThat(on("b", outdated + " --backup ./night.qbackup --set backup.directory=" + ofB).err())
+        .contains("which the recovery file lacks");
 
     on("b", RECOVER + " --backup ./night.qbackup --set backup.directory=" + ofB).orFail();
 
