@@ -264,10 +264,28 @@ record MachineMove(
         && (!to.has(ServerKind.GATEWAY) || units.isReady(ServerKind.GATEWAY));
   }
 
+  /** A machine that had this address gives it up when its node first reaches the cluster. */
+  private static boolean isAddressFree(MachineClient client)
+      throws IOException, InterruptedException {
+    try {
+      var unused = client.call(MachineClient.request(MachineRequest.Action.CHECK_MOVE));
+      return true;
+    } catch (CliException e) {
+      if (e.exitCode() != ExitCode.CONFLICT) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   private void register(MachineState state) throws IOException, InterruptedException {
     shell.say("Registering the address...");
-    MachineReply cluster =
-        fetchCertificates(MachineClient.of(files, withRespondingGatewayFirst(state)));
+    MachineClient client = MachineClient.of(files, withRespondingGatewayFirst(state));
+    if (!others.isEmpty()) {
+      // If the address stays taken, the request below reports that.
+      var unused = Poll.until(QUORUM_WAIT, () -> isAddressFree(client));
+    }
+    MachineReply cluster = fetchCertificates(client);
     state.knowing(cluster).save(files);
     new ServerConfigs(files, to).updateSeeds(cluster.getNodesList());
     UnfinishedMove.end(files);

@@ -139,6 +139,12 @@ final class MachineMoveIT {
       assertThat(home.resolve("b/etc/quorate/" + file))
           .hasSameTextualContentAs(home.resolve("a/etc/quorate/" + file));
     }
+    // The replacement has ended all sessions.
+    on(
+            "b",
+            "quorate login https://127.0.0.3:%s --ca etc/quorate/ca.pem --tenant default --user admin --password-file ../a/etc/quorate/admin.password"
+                .formatted(ports.replaceFirst(" --port (\\d+).*", "$1")))
+        .orFail();
     assertThat(on("b", "quorate kv get greeting").orFail().out()).contains("hello");
   }
 
