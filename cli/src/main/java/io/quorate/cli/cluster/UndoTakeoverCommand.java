@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "undo-takeover",
     header = "Accept writes again, although a rebuild has replaced this cluster.",
     description =
-        "Stop the rebuilt cluster a minute earlier. If it returns, it rejects writes. Those that it has accepted are not copied.",
+        "Stop the rebuilt cluster a minute earlier. If it returns with the same backup key, it rejects writes. Those that it has accepted are not copied.",
     footer = "  quorate cluster undo-takeover 3f9a1c52-7b1e-4c8a-9d26-5e0f4a7b8c91")
 final class UndoTakeoverCommand extends ResultCommand {
   @Mixin Confirmation confirmation = new Confirmation();
@@ -32,7 +32,7 @@ final class UndoTakeoverCommand extends ResultCommand {
     dryRun.confirm(
         shell,
         confirmation,
-        "This cluster would accept writes again. The rebuilt cluster would reject them if it returns, and its writes are not copied.",
+        "This cluster would accept writes again. The writes that the rebuilt cluster has accepted are not copied.",
         cluster);
     admin.call(new UndoTakeover(cluster));
     shell.say("The takeover is undone. Check quorate cluster health, and then make a backup.");

@@ -20,8 +20,9 @@ final class DownloadCheck {
   private DownloadCheck() {}
 
   static void requireKey(Path download, SharedConfiguration shared) throws IOException {
-    // Only a node can ask a command for its keys, and a pipe can be read only once.
+    // Only a node knows the keys of a command or a setting, and a pipe can be read only once.
     if (!Files.isRegularFile(download)
+        || shared.containsSettings("cluster.master_key")
         || shared.getSettingsMap().keySet().stream().anyMatch(key -> key.endsWith("key_command"))) {
       return;
     }

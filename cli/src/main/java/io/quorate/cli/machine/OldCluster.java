@@ -54,6 +54,10 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
       StoreSummary.Servers servers = before.servers().get(clusterId);
       if (servers == null) {
         warnOfUnknownServers(clusterId, before);
+      } else if (servers.unknownKeyId() != null && isAbandoned(clusterId, origins, before)) {
+        shell.say(
+            "warning: the abandoned cluster %s has keys of its own, so a takeover does not stop it. Make sure that none of its machines starts again."
+                .formatted(clusterId));
       } else {
         requireKey(clusterId, servers);
         addresses.addAll(servers.addresses());
@@ -71,6 +75,14 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
         throw stillRuns("it writes to the backup store");
       }
     }
+  }
+
+  /** Whether an origin has taken over from that cluster, as the undo of a rebuild does. */
+  private static boolean isAbandoned(
+      String clusterId, Collection<String> origins, StoreSummary store) {
+    return !origins.contains(clusterId)
+        && store.successors().getOrDefault(clusterId, List.of()).stream()
+            .anyMatch(origins::contains);
   }
 
   /** Fails if a server responds at one of these addresses, or at a gateway's in the file. */

@@ -158,8 +158,13 @@ final class TakeoverTest {
 
     files(key).write(takeover());
     var unused =
-        operator.change(
-            CatalogChange.newBuilder().setTakeover(TakeoverChange.newBuilder().setUndo("new")));
+        TestCluster.eventually(
+            20_000,
+            "undo",
+            () ->
+                operator.change(
+                    CatalogChange.newBuilder()
+                        .setTakeover(TakeoverChange.newBuilder().setUndo("new"))));
     old.start("n1");
     old.awaitReady();
     operator.put("after");

@@ -17,10 +17,11 @@ import java.util.function.Predicate;
  * Applies the {@link Fence} to the catalog's changes. A replaced cluster still does what an
  * administrator needs to sign in, to repair its groups, and to undo the takeover. Thread-safe.
  *
+ * @param mayRun whether a cluster that has replaced this one may still run
  * @param isRetired whether a backup key can no longer stop the cluster
  */
 record ChangeFence(
-    Fence fence, SuccessorWatch successors, boolean isStoreReadOnly, Predicate<String> isRetired)
+    Fence fence, Predicate<String> mayRun, boolean isStoreReadOnly, Predicate<String> isRetired)
     implements CatalogService.Preparation {
   @Override
   public CompletionStage<CatalogChange> prepare(
@@ -30,9 +31,9 @@ record ChangeFence(
     if (real.getTakeover().hasReport()
         && isRetired.test(real.getTakeover().getReport().getKeyId())) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error("the takeover is under a retired backup key");
-    } else if (real.getTakeover().hasUndo() && successors.mayRun(real.getTakeover().getUndo())) {
+    } else if (real.getTakeover().hasUndo() && mayRun.test(real.getTakeover().getUndo())) {
       throw ErrorCode.CONFLICT.error(
-          "the rebuilt cluster may still run: its heartbeat in the backup store has not been seen unchanged for %s seconds. Stop its servers, and repeat this a minute later"
+          "the rebuilt cluster may still run: its heartbeat in the backup store has not been seen unchanged for %s seconds. Stop its servers, check that this cluster can read the store, and repeat this a minute later"
               .formatted(Takeovers.SILENCE.toSeconds()));
     } else if (refusal != null && !isAllowed(real)) {
       throw Refusals.of(refusal);

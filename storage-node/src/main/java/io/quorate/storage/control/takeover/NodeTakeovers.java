@@ -107,7 +107,11 @@ public final class NodeTakeovers {
     store.guardChanges(this::requireWritable);
     SuccessorWatch successors = new SuccessorWatch(System::nanoTime);
     catalog.prepareBy(
-        new ChangeFence(fence, successors, isStoreReadOnly, keyId -> isRetired(keyId, store)));
+        new ChangeFence(
+            fence,
+            id -> hasRecords(store) && isReplacedBy(id) && successors.mayRun(id),
+            isStoreReadOnly,
+            keyId -> isRetired(keyId, store)));
     ClusterFiles files = new ClusterFiles(store);
     TakeoverWatch watch = new TakeoverWatch(files, fence, successors);
     ServerHeartbeat heartbeat = new ServerHeartbeat(files, nowMs);
@@ -119,19 +123,22 @@ public final class NodeTakeovers {
     if (!hasRecords(store)) {
       firstCheck.complete(true);
     }
-    new RepeatedTask(
-            "checking the backup store for a takeover", () -> poll(watch, store, groups, nowMs))
+    new RepeatedTask("checking the backup store for a takeover", () -> poll(watch, store, groups))
         .start(threads, 0, Takeovers.POLL_INTERVAL.toMillis());
     new RepeatedTask(
             "listing the servers in the backup store", () -> beat(heartbeat, store, groups))
         .start(threads, 1_000, 1_000);
   }
 
+  private boolean isReplacedBy(String successor) {
+    return fence.active().stream().anyMatch(one -> one.getSuccessorId().equals(successor));
+  }
+
   private boolean hasRecords(BackupStore store) {
     return !store.location().isEmpty() && store.keys().isPresent() && !clusterId.get().isEmpty();
   }
 
-  private void poll(TakeoverWatch watch, BackupStore store, Groups groups, LongSupplier nowMs) {
+  private void poll(TakeoverWatch watch, BackupStore store, Groups groups) {
     List<Takeover> undone = List.of();
     try {
       if (hasRecords(store)) {
@@ -146,7 +153,7 @@ public final class NodeTakeovers {
     }
     // A change of the store waits for the first check, so this must come after it.
     if (leadsMeta.test(groups)) {
-      watch.reverse(undone, nowMs.getAsLong());
+      watch.reverse(undone);
     }
   }
 

@@ -15,7 +15,11 @@ import java.util.function.LongSupplier;
  * blocks; the rest is thread-safe.
  */
 final class SuccessorWatch {
-  private record Seen(ByteString heartbeat, long sinceNanos) {}
+  private record Seen(Optional<ByteString> heartbeat, long sinceNanos, long untilNanos) {
+    boolean hasStopped() {
+      return heartbeat.isEmpty() || untilNanos - sinceNanos >= Takeovers.SILENCE.toNanos();
+    }
+  }
 
   private final LongSupplier nanoTime;
   private volatile Map<String, Seen> seen = Map.of();
@@ -27,22 +31,19 @@ final class SuccessorWatch {
   void poll(Collection<String> successors, Function<String, Optional<ByteString>> heartbeats) {
     Map<String, Seen> next = new HashMap<>();
     for (String successor : successors) {
+      Optional<ByteString> heartbeat = heartbeats.apply(successor);
+      long now = nanoTime.getAsLong();
       Seen before = seen.get(successor);
-      heartbeats
-          .apply(successor)
-          .map(
-              now ->
-                  before != null && before.heartbeat().equals(now)
-                      ? before
-                      : new Seen(now, nanoTime.getAsLong()))
-          .ifPresent(now -> next.put(successor, now));
+      long since =
+          before != null && before.heartbeat().equals(heartbeat) ? before.sinceNanos() : now;
+      next.put(successor, new Seen(heartbeat, since, now));
     }
     seen = next;
   }
 
-  /** Also true until a heartbeat that is there has been watched for long enough. */
+  /** True unless polls have shown the opposite, so also while the store can't be read. */
   boolean mayRun(String successor) {
     Seen last = seen.get(successor);
-    return last != null && nanoTime.getAsLong() - last.sinceNanos() < Takeovers.SILENCE.toNanos();
+    return last == null || !last.hasStopped();
   }
 }

@@ -72,20 +72,18 @@ final class TakeoverWatch {
   }
 
   /** Replaces each by a takeover in the other direction, which stops a successor that returns. */
-  void reverse(List<Takeover> undone, long nowMs) {
-    for (Takeover takeover : fence.isReplaced() ? List.<Takeover>of() : undone) {
-      String own = takeover.getClusterId();
-      if (files.takeoversOf(takeover.getSuccessorId()).stream()
-          .noneMatch(
-              found ->
-                  !found.keyIds().isEmpty() && found.takeover().getSuccessorId().equals(own))) {
-        files.write(
-            Takeover.newBuilder()
-                .setClusterId(takeover.getSuccessorId())
-                .setSuccessorId(own)
-                .setAtMs(nowMs)
-                .build());
-      }
+  void reverse(List<Takeover> undone) {
+    if (fence.isReplaced()) {
+      return;
+    }
+    for (Takeover takeover : undone) {
+      // The time names the record: a repetition writes the same one, and a further undo a new one.
+      files.write(
+          Takeover.newBuilder()
+              .setClusterId(takeover.getSuccessorId())
+              .setSuccessorId(takeover.getClusterId())
+              .setAtMs(takeover.getAtMs() + 1)
+              .build());
       files.delete(takeover);
     }
   }

@@ -28,6 +28,16 @@ final class SuccessorWatchTest {
     assertThat(watch.mayRun("b")).isFalse();
   }
 
+  @Test
+  void anOutageOfTheStoreIsNoSilence() {
+    assertThat(watch.mayRun("b")).as("before the first poll").isTrue();
+    assertThat(mayRunAt(100, "first")).isTrue();
+
+    seconds = 1_000;
+
+    assertThat(watch.mayRun("b")).isTrue();
+  }
+
   private boolean mayRunAt(long time, String heartbeat) {
     seconds = time;
     watch.poll(List.of("b"), id -> Optional.of(ByteString.copyFromUtf8(heartbeat)));
