@@ -588,7 +588,7 @@ final class JRaftReplica implements RaftReplica {
   private boolean isSnapshotDue(long appendedBytes) {
     long newestBytes = newestSnapshotBytes();
     long retainedBytes = isLogNeededByFollower() ? options.catchUpLogBytes(newestBytes) : 0;
-    return options.isSnapshotDue(appendedBytes - retainedBytes, newestBytes);
+    return options.isSnapshotDue(appendedBytes - retainedBytes, newestBytes, log.nodeBytes());
   }
 
   private long newestSnapshotBytes() {

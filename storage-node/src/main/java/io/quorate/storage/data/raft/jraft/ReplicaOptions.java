@@ -28,6 +28,8 @@ public record ReplicaOptions(
     int batchBytes) {
   private static final int MOST_TIMES_LOG = 8;
   private static final int MOST_TIMES_LOG_FOR_CATCH_UP = 32;
+  private static final int MOST_TIMES_LOG_OF_NODE = 32;
+  private static final long NODE_LOG_BYTES = 2L << 30;
   private static final int COPY_IDLE_TIMEOUT_MS = 300_000;
 
   /** Twice the timeout of a message with entries, after which JRaft resends it by itself. */
@@ -100,9 +102,12 @@ public record ReplicaOptions(
    *
    * @param appendedBytes bytes appended since the last snapshot
    * @param newestBytes the size of the last snapshot's files
+   * @param nodeLogBytes the size of the node's log. Each start reads all of it, so while it is
+   *     large, no group waits for more than the least growth
    */
-  boolean isSnapshotDue(long appendedBytes, long newestBytes) {
-    long most = snapshotAfterLogBytes * MOST_TIMES_LOG;
+  boolean isSnapshotDue(long appendedBytes, long newestBytes, long nodeLogBytes) {
+    long mostOfNode = Math.max(NODE_LOG_BYTES, snapshotAfterLogBytes * MOST_TIMES_LOG_OF_NODE);
+    long most = snapshotAfterLogBytes * (nodeLogBytes > mostOfNode ? 1 : MOST_TIMES_LOG);
     return appendedBytes >= Math.min(most, Math.max(snapshotAfterLogBytes, newestBytes));
   }
 

@@ -90,6 +90,11 @@ public final class GroupLog {
     return group.bytes();
   }
 
+  /** The size of the files that hold the logs of all groups of the node. */
+  public long nodeBytes() {
+    return log.fileBytes();
+  }
+
   /** The indexes of the configuration (membership change) entries, ascending. */
   public List<Long> configurations() {
     return group.configurations();

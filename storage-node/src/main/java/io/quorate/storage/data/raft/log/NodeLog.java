@@ -51,6 +51,7 @@ public final class NodeLog implements AutoCloseable {
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("log-cleaner", true));
   private final List<Consumer<Throwable>> failureListeners = new CopyOnWriteArrayList<>();
   private final AtomicLong writtenBytes = new AtomicLong();
+  private volatile long fileBytes;
   private final SyncTimes syncs = new SyncTimes();
   private volatile Runnable syncStartListener = () -> {};
   private volatile LongConsumer syncListener = nanos -> {};
@@ -126,6 +127,7 @@ public final class NodeLog implements AutoCloseable {
           writtenBytes.addAndGet(write.change.bytes());
         }
         wal.sync();
+        fileBytes = wal.bytes();
         syncListener.accept(System.nanoTime() - start);
       } catch (Throwable e) {
         fail(e);
@@ -136,6 +138,11 @@ public final class NodeLog implements AutoCloseable {
         cleaner.execute(this::clean);
       }
     }
+  }
+
+  /** The size of the segments in use, as of the last commit. */
+  long fileBytes() {
+    return fileBytes;
   }
 
   long writtenBytes() {

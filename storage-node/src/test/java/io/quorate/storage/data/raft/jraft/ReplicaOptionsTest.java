@@ -13,13 +13,16 @@ class ReplicaOptionsTest {
 
   @Test
   void aLargeSnapshotIsMadeMoreRarelyButNotTooRarely() {
-    assertThat(options.isSnapshotDue(999, 0)).isFalse();
-    assertThat(options.isSnapshotDue(1_000, 0)).isTrue();
-    assertThat(options.isSnapshotDue(1_000, 1_000)).isTrue();
-    assertThat(options.isSnapshotDue(4_999, 5_000)).isFalse();
-    assertThat(options.isSnapshotDue(5_000, 5_000)).isTrue();
-    assertThat(options.isSnapshotDue(7_999, 1L << 50)).isFalse();
-    assertThat(options.isSnapshotDue(8_000, 1L << 50)).isTrue();
+    assertThat(options.isSnapshotDue(999, 0, 0)).isFalse();
+    assertThat(options.isSnapshotDue(1_000, 0, 0)).isTrue();
+    assertThat(options.isSnapshotDue(1_000, 1_000, 0)).isTrue();
+    assertThat(options.isSnapshotDue(4_999, 5_000, 0)).isFalse();
+    assertThat(options.isSnapshotDue(5_000, 5_000, 0)).isTrue();
+    assertThat(options.isSnapshotDue(7_999, 1L << 50, 0)).isFalse();
+    assertThat(options.isSnapshotDue(8_000, 1L << 50, 0)).isTrue();
+    assertThat(options.isSnapshotDue(1_000, 1L << 50, 2L << 30)).isFalse();
+    assertThat(options.isSnapshotDue(1_000, 1L << 50, (2L << 30) + 1)).isTrue();
+    assertThat(options.isSnapshotDue(999, 1L << 50, 1L << 40)).isFalse();
   }
 
   /** Followers that sync large entries reply late; JRaft's own lease is 0.9 election timeouts. */
