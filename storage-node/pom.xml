@@ -101,6 +101,17 @@
       <groupId>org.mapdb</groupId>
       <artifactId>mapdb</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <exclusions>
+        <!-- Protobuf brings another version of these annotations. -->
+        <exclusion>
+          <groupId>com.google.j2objc</groupId>
+          <artifactId>j2objc-annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- MapDB's LZ4, in place of the vulnerable jar that it asks for. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>

@@ -37,6 +37,7 @@ import io.quorate.storage.data.raft.jraft.ReplicaOptions;
 import io.quorate.storage.data.raft.log.LogDamage;
 import io.quorate.storage.data.raft.log.LogDamageException;
 import io.quorate.storage.data.raft.log.SharedLog;
+import io.quorate.storage.data.reads.DiskReads;
 import io.quorate.storage.data.reads.FairReads;
 import io.quorate.storage.data.replica.GroupSnapshots;
 import io.quorate.storage.data.replica.IncrementSchedule;
@@ -108,6 +109,8 @@ final class ReplicaWiring implements ReplicaFactory {
   private final LimitsFile limits;
   private final ExecutorService readThreads;
   private final Executor reads;
+  private final ExecutorService diskThreads;
+  private final DiskReads diskReads;
 
   /** Writes one snapshot at a time, so that a node with many groups keeps capacity for requests. */
   private final ExecutorService snapshotThread =
@@ -128,16 +131,10 @@ final class ReplicaWiring implements ReplicaFactory {
     this.onOpened = onOpened;
     this.slowWrites =
         new SlowWrites(() -> process.live.get().node().slowWriteMs(), process.registry);
-    int threads = Math.min(READ_THREADS, process.memory.maxThreads());
-    this.readThreads =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED_READS),
-            new DefaultThreadFactory("reads", true));
+    this.readThreads = newReadThreads("reads", READ_THREADS);
     this.reads = new FairReads(readThreads, MAX_QUEUED_READS);
+    this.diskThreads = newReadThreads("disk-reads", DiskReads.THREADS);
+    this.diskReads = new DiskReads(new FairReads(diskThreads, MAX_QUEUED_READS));
     this.throttle = newThrottle();
     this.stores = new MapDbStores(throttle::pass);
     this.raft =
@@ -195,6 +192,17 @@ final class ReplicaWiring implements ReplicaFactory {
         && !directory.identity().isEmpty()) {
       process.everySecond("discovering moved nodes", 0, network.discovery::tick);
     }
+  }
+
+  private ExecutorService newReadThreads(String name, int wanted) {
+    int threads = Math.min(wanted, process.memory.maxThreads());
+    return new ThreadPoolExecutor(
+        threads,
+        threads,
+        0,
+        TimeUnit.SECONDS,
+        new ArrayBlockingQueue<>(MAX_QUEUED_READS),
+        new DefaultThreadFactory(name, true));
   }
 
   private BackgroundThrottle newThrottle() {
@@ -257,6 +265,7 @@ final class ReplicaWiring implements ReplicaFactory {
             clock(),
             () -> replicaDisks.isFull(groupId));
     group.admitBy(tenantRules);
+    group.readDiskOn(diskReads);
     if (!group.isMeta()) {
       group.limitDeletionsTo(() -> replicaDisks.spaceOf(groupId));
       group.requestIds().limitByPeers(() -> replicaDisks.lacksRequestIdMemory(groupId));
@@ -387,6 +396,7 @@ final class ReplicaWiring implements ReplicaFactory {
     raft.close();
     limits.saveIfChanged(process.feed.tenants());
     readThreads.shutdown();
+    diskThreads.shutdown();
     snapshotThread.shutdown();
     incrementThread.shutdown();
   }

@@ -21,6 +21,9 @@ public final class Work {
   /** A row that is visited, encoded for a gateway, and encoded again for the client. */
   public static final int RETURNED_ROW = 384;
 
+  /** A read from disk, which fetches about one leaf. */
+  public static final int DISK_READ = 16 << 10;
+
   /**
    * What one tenant may have ahead of another's request in one place. It takes a few milliseconds.
    * A request of at most one turn is light, and any other is costly.

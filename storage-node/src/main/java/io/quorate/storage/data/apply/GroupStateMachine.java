@@ -42,6 +42,7 @@ import io.quorate.storage.data.raft.RaftReplica.Proposal;
 import io.quorate.storage.data.raft.StateMachine;
 import io.quorate.storage.data.raft.StateMachine.EntryRun;
 import io.quorate.storage.data.raft.StateMachine.SnapshotDone;
+import io.quorate.storage.data.reads.DiskReads;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private volatile StateListener listener = new StateListener() {};
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
+  private volatile @Nullable Preloader preloader;
 
   // Guarded by leadershipLock, which is also held while notifying the listener.
   private @Nullable Leadership leadership;
@@ -145,6 +147,16 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     if (error != null) {
       newListener.failed(error);
     }
+  }
+
+  /** Makes the keys of each entry be read from disk in parallel while the store is cold. */
+  public void preloadOn(DiskReads disk) {
+    preloader = new Preloader(this::view, disk);
+  }
+
+  /** See {@link MvccStore#isCold}; for any thread. */
+  public boolean isCold() {
+    return published.handle().store().isCold();
   }
 
   /** Saves the state in increments; for any thread. */
@@ -371,6 +383,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   private void announce(LogEntry entry) {
+    Preloader ahead = preloader;
+    if (ahead != null && isCold()) {
+      ahead.preload(entry);
+    }
     operations += entry.commands().size();
     for (Command command : entry.commands()) {
       if (command instanceof Command.Move move) {

@@ -20,6 +20,7 @@ import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.raft.RaftReplica;
+import io.quorate.storage.data.reads.DiskReads;
 import io.quorate.storage.data.watch.ChangePages;
 import io.quorate.storage.data.watch.HistoryWindows;
 import io.quorate.storage.data.watch.Watches;
@@ -508,6 +509,12 @@ public final class Group implements AutoCloseable {
     try (StateView view = machine.view()) {
       return read.apply(new OwnKeys(view));
     }
+  }
+
+  /** Sets the threads that wait for the disk; until then, those of the read executor do. */
+  public void readDiskOn(DiskReads threads) {
+    reads.readDiskOn(threads);
+    machine.preloadOn(threads);
   }
 
   /** Sets the tenants' limits on historical reads. */

@@ -68,8 +68,12 @@ final class ReadExecutor {
    * that of rows and values which were read but not returned.
    */
   Reply<ReadResult> read(List<ReadOperation> operations, boolean isStale) {
+    return read(operations, isStale, new long[operations.size()]);
+  }
+
+  /** The same for operations that have already caused some work, to which it adds. */
+  Reply<ReadResult> read(List<ReadOperation> operations, boolean isStale, long[] work) {
     List<ReadResult> results = new ArrayList<>(operations.size());
-    long[] work = new long[operations.size()];
     LongConsumer unreturned = units -> work[results.size()] += units;
     long bytes = 0;
     for (ReadOperation operation : operations) {

@@ -10,9 +10,12 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.group.ReadRounds.Waiting;
+import io.quorate.storage.data.mvcc.DiskWaits;
+import io.quorate.storage.data.mvcc.NotCachedException;
 import io.quorate.storage.data.mvcc.RevisionException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.raft.RaftReplica;
+import io.quorate.storage.data.reads.DiskReads;
 import io.quorate.storage.data.reads.ReadTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Queues reads for a read-index round and chooses their thread. A few point reads run inline on the
  * thread that ends the round, since a hand-over costs more than they do; all others run on the read
- * executor. Thread-safe.
+ * executor. Neither waits for the disk: a frame that would do so continues on {@link DiskReads}.
+ * Thread-safe.
  */
 final class ReadService {
   private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
@@ -50,6 +54,7 @@ final class ReadService {
   private final GroupClock clock;
   private final TenantOperations load;
   private final long openedNanos;
+  private volatile DiskReads disk;
 
   ReadService(
       RaftReplica replica,
@@ -68,8 +73,13 @@ final class ReadService {
     this.machine = machine;
     this.limits = limits;
     this.executor = executor;
+    this.disk = new DiskReads(executor);
     this.reader = reader;
     this.rounds = new ReadRounds(replica, limits, clock, this::runAll);
+  }
+
+  void readDiskOn(DiskReads threads) {
+    disk = threads;
   }
 
   void read(ReadFrames.Request request, long estimate, Consumer<Reply<ReadResult>> done) {
@@ -143,9 +153,10 @@ final class ReadService {
         execute(List.of(waiting));
       }
     }
-    if (pointReads <= limits.inlineReads()) {
+    // The writer of a cold store can wait for the disk while it holds a lock that readers need.
+    if (pointReads <= limits.inlineReads() && !machine.isCold()) {
       cheap.forEach(Waiting::run);
-    } else {
+    } else if (!cheap.isEmpty()) {
       execute(cheap);
     }
   }
@@ -251,12 +262,44 @@ final class ReadService {
     public void run() {
       Reply<ReadResult> reply;
       try {
-        reply = reader.read(operations, isStale);
+        reply = DiskWaits.forbid(() -> reader.read(operations, isStale));
+      } catch (NotCachedException missing) {
+        continueOnDisk();
+        return;
       } catch (Throwable e) {
-        ErrorCode code = codeOf(e);
-        reply = new Reply.Failed<>(code, code.title());
+        reply = failure(e);
       }
       done.accept(reply);
+    }
+
+    private void continueOnDisk() {
+      Runnable refusal = () -> refuse(List.of(this));
+      if (hasPointReadsOnly()) {
+        disk.preload(
+            line(),
+            operations,
+            one -> reader.read(List.of(one), isStale),
+            this::runWaiting,
+            refusal);
+      } else {
+        disk.execute(new ReadTask(line(), cost(), () -> runWaiting(new long[reads()]), refusal));
+      }
+    }
+
+    /** Runs where it may wait, and charges the operations for their earlier reads from disk. */
+    private void runWaiting(long[] work) {
+      Reply<ReadResult> reply;
+      try {
+        reply = reader.read(operations, isStale, work);
+      } catch (Throwable e) {
+        reply = failure(e);
+      }
+      done.accept(reply);
+    }
+
+    private Reply<ReadResult> failure(Throwable error) {
+      ErrorCode code = codeOf(error);
+      return new Reply.Failed<>(code, code.title());
     }
 
     @Override

@@ -161,6 +161,9 @@ public interface MvccStore extends AutoCloseable {
    */
   void forEachChanged(long after, long upTo, ChangedKeySink sink);
 
+  /** Whether current keys had to be read from disk in the last seconds; see {@link DiskWaits}. */
+  boolean isCold();
+
   /** The store's size on disk and in memory, in bytes. */
   long sizeBytes();
 

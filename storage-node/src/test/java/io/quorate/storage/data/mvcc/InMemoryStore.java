@@ -20,14 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** All versions of each key in one sorted map, newest first, under one lock. */
 final class InMemoryStore implements MvccStore {
+  private final Set<byte[]> evicted = new TreeSet<>(Arrays::compareUnsigned);
+
   private final TreeMap<byte[], List<Version>> rows = new TreeMap<>(Arrays::compareUnsigned);
   private final Consumer<InMemoryStore> onClose;
   private Position position = Position.EMPTY;
@@ -126,6 +130,7 @@ final class InMemoryStore implements MvccStore {
   @Override
   public synchronized @Nullable Version get(byte[] key, long revision) {
     check(revision, compact.of(Keyspaces.of(key)));
+    requireCached(key);
     return visible(rows.get(key), revision);
   }
 
@@ -133,7 +138,9 @@ final class InMemoryStore implements MvccStore {
   public synchronized List<KeyVersion> scan(
       byte[] start, byte[] end, long revision, ScanBudget budget) {
     check(revision, compact.of(List.of(new KeyRange(start, end))));
-    return collect(start, end, revision, budget);
+    List<KeyVersion> found = collect(start, end, revision, budget);
+    found.forEach(row -> requireCached(row.key()));
+    return found;
   }
 
   private List<KeyVersion> collect(byte[] start, byte[] end, long revision, ScanBudget budget) {
@@ -344,6 +351,27 @@ final class InMemoryStore implements MvccStore {
     if (closed) {
       throw new StoreFailedException("closed", new IllegalStateException("closed"));
     }
+  }
+
+  /** Makes the next get of a key need the disk. */
+  synchronized void evict(byte[] key) {
+    evicted.add(key);
+  }
+
+  @Override
+  public synchronized boolean isCold() {
+    return !evicted.isEmpty();
+  }
+
+  private void requireCached(byte[] key) {
+    if (evicted.contains(key) && DiskWaits.areForbidden()) {
+      throw new NotCachedException(() -> fetch(key));
+    }
+    fetch(key);
+  }
+
+  private synchronized void fetch(byte[] key) {
+    evicted.remove(key);
   }
 
   @Override

@@ -42,6 +42,11 @@ public final class InMemoryStores implements MvccStores {
     return store;
   }
 
+  /** Makes the next read of a key in one of these stores need the disk. */
+  public static void evict(MvccStore store, byte[] key) {
+    ((InMemoryStore) store).evict(key);
+  }
+
   /** Forgets what the directory holds, as after a crash or damage. */
   public synchronized void crash(Path directory) {
     closed.remove(directory);

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.apply.state;
 
+import io.quorate.storage.data.mvcc.DiskWaits;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -81,7 +82,7 @@ public final class StoreHandle {
   public void release() {
     if (users.decrementAndGet() == 0) {
       try {
-        whenUnused.run();
+        DiskWaits.allow(whenUnused);
       } finally {
         closed.countDown();
       }

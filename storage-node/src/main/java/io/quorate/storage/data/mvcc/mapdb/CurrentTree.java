@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.storage.data.mvcc.DiskWaits;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RowView;
@@ -86,6 +87,7 @@ final class CurrentTree {
   }
 
   boolean tryRetain() {
+    volume.pages.readClock();
     return refs.tryRetain();
   }
 
@@ -330,7 +332,7 @@ final class CurrentTree {
   private void unmap() {
     // MapDB writes the checksum of its header, on this thread. A rollback ignores that checksum.
     volume.keepOverwritten(null, 0);
-    db.close();
+    DiskWaits.allow(db::close);
   }
 
   /** Deletes the file; it is unmapped when its last reader releases it. */

@@ -123,6 +123,11 @@ final class LiveTree {
     };
   }
 
+  /** See {@link PageCache#isCold}. */
+  boolean isCold() {
+    return tree.volume.pages.isCold();
+  }
+
   /** The file of the current tree. */
   Path file() {
     return tree.file;

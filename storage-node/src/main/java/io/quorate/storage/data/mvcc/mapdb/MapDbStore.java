@@ -388,6 +388,11 @@ final class MapDbStore implements MvccStore {
   }
 
   @Override
+  public boolean isCold() {
+    return current.isCold();
+  }
+
+  @Override
   public long sizeBytes() {
     return read(CurrentTree::fileBytes) + history.bytes();
   }

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.storage.data.mvcc.NotCachedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.platform.file.UncheckedIo;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ final class StoreGuard {
       // A concurrent close may have hidden history that the read needed.
       requireUsable();
       return result;
-    } catch (StoreFailedException e) {
+    } catch (StoreFailedException | NotCachedException e) {
       throw e;
     } catch (RuntimeException | AssertionError | InternalError e) {
       // InternalError: a full disk cannot back a page of a mapped file.

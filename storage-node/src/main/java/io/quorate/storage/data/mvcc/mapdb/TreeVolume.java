@@ -45,11 +45,12 @@ final class TreeVolume extends Volume {
   /** A file grows by at most its size divided by this, or by one slice. */
   private static final int GROWTH_DIVISOR = 16;
 
+  final PageCache pages;
   private final Path file;
   private final FileChannel channel;
   private final int sliceShift;
   private final int sliceSize;
-  private volatile ByteBuffer[] slices = new ByteBuffer[0];
+  private volatile PageCache.Slice[] slices = new PageCache.Slice[0];
   private final Queue<MappedByteBuffer> mappings = new ConcurrentLinkedQueue<>();
 
   // For the writer.
@@ -91,16 +92,21 @@ final class TreeVolume extends Volume {
     }
   }
 
-  private TreeVolume(Path file, FileChannel channel, int sliceShift) {
+  private TreeVolume(Path file, int sliceShift) throws IOException {
     this.file = file;
-    this.channel = channel;
+    this.channel = FileChannel.open(file, CREATE, READ, WRITE);
+    try {
+      this.pages = new PageCache(file);
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
     this.sliceShift = sliceShift;
     this.sliceSize = 1 << sliceShift;
   }
 
   private static TreeVolume open(Path file, int sliceShift, long initialBytes) throws IOException {
-    TreeVolume volume =
-        new TreeVolume(file, FileChannel.open(file, CREATE, READ, WRITE), sliceShift);
+    TreeVolume volume = new TreeVolume(file, sliceShift);
     try {
       volume.ensureAvailable(Math.max(initialBytes, volume.channel.size()));
       return volume;
@@ -120,13 +126,14 @@ final class TreeVolume extends Volume {
     savedBytes = bytes;
   }
 
-  private ByteBuffer slice(long offset) {
-    ByteBuffer[] mapped = slices;
+  /** The slice of a range that is about to be accessed. */
+  private ByteBuffer slice(long offset, int length) {
+    PageCache.Slice[] mapped = slices;
     long number = offset >>> sliceShift;
     if (number >= mapped.length) {
       throw new DBException.VolumeEOF("offset " + offset + " is beyond the end of " + file);
     }
-    return mapped[(int) number];
+    return pages.cached(mapped[(int) number], inSlice(offset), length);
   }
 
   private int inSlice(long offset) {
@@ -135,7 +142,7 @@ final class TreeVolume extends Volume {
 
   /** MapDB allocates whole pages, and no write crosses the end of a page. */
   private ByteBuffer sliceToWrite(long offset, int length) {
-    ByteBuffer slice = slice(offset);
+    ByteBuffer slice = slice(offset, length);
     if (undo != null && offset < savedBytes) {
       undo.keep(offset, slice, inSlice(offset), length);
     }
@@ -179,27 +186,27 @@ final class TreeVolume extends Volume {
 
   @Override
   public long getLong(long offset) {
-    return slice(offset).getLong(inSlice(offset));
+    return slice(offset, Long.BYTES).getLong(inSlice(offset));
   }
 
   @Override
   public int getInt(long offset) {
-    return slice(offset).getInt(inSlice(offset));
+    return slice(offset, Integer.BYTES).getInt(inSlice(offset));
   }
 
   @Override
   public byte getByte(long offset) {
-    return slice(offset).get(inSlice(offset));
+    return slice(offset, 1).get(inSlice(offset));
   }
 
   @Override
   public void getData(long offset, byte[] target, int from, int length) {
-    slice(offset).get(inSlice(offset), target, from, length);
+    slice(offset, length).get(inSlice(offset), target, from, length);
   }
 
   @Override
   public DataInput2 getDataInput(long offset, int length) {
-    return new DataInput2.ByteBuffer(slice(offset), inSlice(offset));
+    return new DataInput2.ByteBuffer(slice(offset, length), inSlice(offset));
   }
 
   @Override
@@ -236,9 +243,11 @@ final class TreeVolume extends Volume {
     }
     MappedByteBuffer mapping = channel.map(FileChannel.MapMode.READ_WRITE, start, end - start);
     mappings.add(mapping);
-    ByteBuffer[] more = Arrays.copyOf(slices, slices.length + count);
+    PageCache.Slice[] more = Arrays.copyOf(slices, slices.length + count);
     for (int i = 0; i < count; i++) {
-      more[slices.length + i] = mapping.slice(i * sliceSize, sliceSize);
+      more[slices.length + i] =
+          new PageCache.Slice(
+              mapping.slice(i * sliceSize, sliceSize), start + (long) i * sliceSize);
     }
     slices = more;
   }
@@ -258,11 +267,11 @@ final class TreeVolume extends Volume {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    slices = new ByteBuffer[0];
+    slices = new PageCache.Slice[0];
     while (!mappings.isEmpty()) {
       DirectBuffers.free(mappings.remove());
     }
-    try {
+    try (pages) {
       channel.close();
     } catch (IOException e) {
       throw new DBException.VolumeIOError(e);

@@ -1,0 +1,61 @@
+package io.quorate.storage.data.apply;
+
+import io.quorate.proto.op.Operation;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.LogEntry;
+import io.quorate.storage.data.reads.DiskReads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Reads the keys of a log entry from disk in parallel, while the apply thread goes through them in
+ * order. No result depends on it.
+ */
+final class Preloader {
+  private static final int MAX_KEYS = 1_024;
+
+  private final Supplier<StateView> views;
+  private final DiskReads disk;
+
+  Preloader(Supplier<StateView> views, DiskReads disk) {
+    this.views = views;
+    this.disk = disk;
+  }
+
+  /** Does not wait. */
+  void preload(LogEntry entry) {
+    List<byte[]> keys = new ArrayList<>();
+    for (Command command : entry.commands()) {
+      if (command instanceof Command.Data data && keys.size() < MAX_KEYS) {
+        addKeys(data.operation().plain(), keys);
+      }
+    }
+    // The apply thread is about to read the first one itself.
+    if (keys.size() > 1) {
+      disk.preload(0, keys.subList(1, keys.size()), this::read, work -> {}, () -> {});
+    }
+  }
+
+  private static void addKeys(Operation write, List<byte[]> keys) {
+    if (write instanceof Operation.Put
+        || write instanceof Operation.Delete
+        || write instanceof Operation.OfTxn) {
+      for (var range : KeyLocks.of(write).all().ranges()) {
+        keys.add(StoreKeys.of(write.tenantId(), write.shardOf(range.start()), range.start()));
+      }
+    }
+  }
+
+  private Object read(byte[] key) {
+    try (StateView view = views.get()) {
+      // The newest revision needs no search of the history.
+      var store = view.handle().store();
+      return Optional.ofNullable(store.get(key, store.position().revision()));
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.quorate.storage.data.mvcc;
+
+/**
+ * Ends a read that would have to wait for the disk, although {@link DiskWaits} forbids that. The
+ * store stays usable. It is frequent, so it has no stack trace.
+ */
+public final class NotCachedException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final transient Runnable fetch;
+
+  /**
+   * Creates the exception for some missing pages.
+   *
+   * @param fetch reads them into the page cache; it must be safe after the store has closed
+   */
+  public NotCachedException(Runnable fetch) {
+    super("the data is not in the page cache", null, false, false);
+    this.fetch = fetch;
+  }
+
+  void fetch() {
+    fetch.run();
+  }
+}
