@@ -5,6 +5,7 @@ import io.quorate.system.bench.large.EtcdRound;
 import io.quorate.system.bench.large.LargeResults;
 import io.quorate.system.bench.large.Phase;
 import io.quorate.system.bench.large.QuorateRound;
+import io.quorate.system.bench.large.Round;
 import io.quorate.system.bench.profile.LayerProfile;
 import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.ResultTable;
@@ -29,9 +30,12 @@ import picocli.CommandLine.Option;
     description = {
       "Measure import, restart and restore of millions of keys, beside the first etcd on the PATH"
           + " (10 minutes; hours with several sizes and rounds).",
+      "It needs root, because a control group limits the servers' memory.",
       "QUORATE_NODE_OPTS, QUORATE_GATEWAY_OPTS and QUORATE_CLI_OPTS reach the processes."
     })
 final class LargeBench extends Benchmark {
+  private static final long GB = 1_000_000_000;
+
   @Mixin final ResultPage page = new ResultPage(PAGE);
   @Mixin final LayerProfile profile = new LayerProfile();
 
@@ -52,7 +56,7 @@ final class LargeBench extends Benchmark {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Quorate's storage nodes (${DEFAULT-VALUE}).")
+      description = "Quorate's storage nodes, and etcd's members (${DEFAULT-VALUE}).")
   int nodes = 3;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
@@ -62,8 +66,23 @@ final class LargeBench extends Benchmark {
       names = "--phases",
       split = ",",
       paramLabel = "PHASE",
-      description = "Measure only these of ${COMPLETION-CANDIDATES}. The keys are always loaded.")
-  Set<Phase> phases = EnumSet.allOf(Phase.class);
+      description = {
+        "Measure these of ${COMPLETION-CANDIDATES}. The keys are always loaded.",
+        "The default is all but cold, which needs at least 2 GB of data."
+      })
+  Set<Phase> phases = EnumSet.complementOf(EnumSet.of(Phase.COLD));
+
+  @Option(
+      names = "--memory-gb",
+      paramLabel = "N",
+      description = "Limit the memory and page cache of all servers (${DEFAULT-VALUE}).")
+  int memoryGb = 12;
+
+  @Option(
+      names = "--disk-gb",
+      paramLabel = "N",
+      description = "Fail when the servers have written so much (${DEFAULT-VALUE}).")
+  int diskGb = 30;
 
   @Option(names = "--no-etcd", description = "Measure only Quorate.")
   boolean isWithoutEtcd;
@@ -80,10 +99,10 @@ final class LargeBench extends Benchmark {
 
   @Override
   Requirements requirements() {
-    // Each node has its store and snapshots; the input, a backup and a restored copy come on top.
+    // Each node has its store, snapshots and log; a backup and a restored copy come on top.
     long bytes = new Dataset(Collections.max(sizes), valueBytes, isText).bytes();
-    int copies = nodes * (phases.contains(Phase.RESTORE) ? 5 : 3) + 2;
-    return Requirements.ofClusters(1).plusDisk((bytes * copies) >> 30);
+    int copies = nodes * (phases.contains(Phase.RESTORE) ? 6 : 3) + 1;
+    return Requirements.ofClusters(1).plusDisk(Math.min(diskGb, (bytes * copies) >> 30));
   }
 
   @Override
@@ -94,15 +113,20 @@ final class LargeBench extends Benchmark {
     if (page.isWritten() && sizes.size() > 1) {
       throw new IllegalArgumentException("--write needs a single size in --keys");
     }
+    long leastBytes = new Dataset(Collections.min(sizes), valueBytes, isText).bytes();
+    if (phases.contains(Phase.COLD) && leastBytes < 2 * GB) {
+      throw new IllegalArgumentException("the servers don't fit into half of less than 2 GB");
+    }
     String other = isWithoutEtcd ? "" : " The other system is " + EtcdSide.version() + ".";
     LargeResults results = new LargeResults();
     for (int round = 1; round <= rounds; round++) {
       for (int keys : new TreeSet<>(sizes)) {
         System.out.println(ResultTable.cell("round %d of %d, %,d keys", round, rounds, keys));
         Dataset dataset = new Dataset(keys, valueBytes, isText);
-        QuorateRound.run(nodes, dataset, phases, results.recorder(keys), profile);
+        Round plan = new Round(nodes, dataset, phases, memoryGb * GB, diskGb * GB);
+        QuorateRound.run(plan, results.recorder(keys), profile);
         if (!isWithoutEtcd && (etcdSizes == null || etcdSizes.contains(keys))) {
-          EtcdRound.run(dataset, phases, results.recorder(keys));
+          EtcdRound.run(plan, results.recorder(keys));
         }
       }
       // After each round, so that a run that is interrupted leaves its results.
@@ -118,7 +142,7 @@ final class LargeBench extends Benchmark {
     ResultTable comparison = results.comparison();
     comparison.note(note);
     if (sizes.size() == 1) {
-      page.publish("large", comparison);
+      page.publish(phases.contains(Phase.COLD) ? "beyond" : "large", comparison);
       return;
     }
     System.out.println(comparison.text());

@@ -60,6 +60,11 @@ public final class ProcessUsage {
     return field(pid, "status", "RssAnon:") * 1024;
   }
 
+  /** The bytes that a process has read from disks so far. */
+  public static long readBytes(long pid) throws IOException {
+    return field(pid, "io", "read_bytes:");
+  }
+
   /** The bytes that a process has written to files so far. */
   static long writtenBytes(long pid) throws IOException {
     return field(pid, "io", "write_bytes:");

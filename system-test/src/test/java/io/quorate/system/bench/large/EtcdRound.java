@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.bench.wire.Server;
 import io.quorate.system.bench.CpuMeter;
 import io.quorate.system.bench.WriteBack;
+import io.quorate.system.bench.etcd.EtcdApi;
 import io.quorate.system.bench.etcd.EtcdPeer;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Distribution;
@@ -32,25 +34,36 @@ public final class EtcdRound {
 
   private final EtcdPeer etcd;
   private final Dataset dataset;
+  private final Confinement confinement;
   private final Recorder recorder;
 
-  private EtcdRound(EtcdPeer etcd, Dataset dataset, Recorder recorder) {
+  private EtcdRound(EtcdPeer etcd, Dataset dataset, Confinement confinement, Recorder recorder) {
+    this.confinement = confinement;
     this.etcd = etcd;
     this.dataset = dataset;
     this.recorder = recorder;
   }
 
   /** Runs a round, and removes its files. */
-  public static void run(Dataset dataset, Set<Phase> phases, Recorder recorder)
-      throws IOException, InterruptedException {
+  public static void run(Round round, Recorder recorder) throws IOException, InterruptedException {
     Path directory = Distribution.find().workDirectory("large-etcd");
     Distribution.deleteTree(directory);
-    try (EtcdPeer etcd = new EtcdPeer(directory)) {
-      EtcdRound round = new EtcdRound(etcd, dataset, recorder);
-      round.load();
-      round.verify(phases.contains(Phase.CRASH) ? round.crash() : etcd.awaitLeader());
+    try (Confinement confinement = new Confinement(round);
+        EtcdPeer etcd = new EtcdPeer(directory, round.nodes())) {
+      new EtcdRound(etcd, round.dataset(), confinement, recorder).run(round.phases());
     } finally {
       Distribution.deleteTree(directory);
+    }
+  }
+
+  private void run(Set<Phase> phases) throws IOException, InterruptedException {
+    confinement.add(etcd.pids().values());
+    load();
+    verify(phases.contains(Phase.CRASH) ? crash() : etcd.awaitLeader());
+    if (phases.contains(Phase.COLD)) {
+      Server leader = Server.http2(etcd.awaitLeader());
+      new RandomRequests(dataset, confinement, recorder, load -> EtcdApi.protocol(leader, load))
+          .measureCold(etcd.pids().size(), Quantity.ETCD_COLD_GETS, Quantity.ETCD_COLD_PUTS);
     }
   }
 
@@ -69,6 +82,7 @@ public final class EtcdRound {
     long begun = System.nanoTime();
     etcd.kill();
     etcd.start();
+    confinement.add(etcd.pids().values());
     List<Callable<URI>> probes = etcd.clientUrls().stream().map(this::untilServing).toList();
     // A member that is still starting accepts connections and lets them wait.
     ExecutorService threads = Executors.newFixedThreadPool(probes.size());

@@ -23,14 +23,16 @@ public final class LargeResults {
         (quantity, value) -> figures.computeIfAbsent(quantity, q -> new ArrayList<>()).add(value));
   }
 
-  /** Each of Quorate's times beside the time that it is compared with. */
+  /** Each of Quorate's figures beside the one that it is compared with. */
   public ResultTable comparison() {
-    ResultTable table = new ResultTable("Work", "Time", "Compared with", "Its time", "Ratio");
+    ResultTable table = new ResultTable("Work", "Result", "Compared with", "Its result", "Ratio");
     compare(table, Quantity.LOAD, "etcd", Quantity.ETCD_LOAD);
     compare(table, Quantity.CRASH, "etcd", Quantity.ETCD_CRASH);
     compare(table, Quantity.REBOOT, "etcd after a kill", Quantity.ETCD_CRASH);
     compare(table, Quantity.START, "an empty cluster", Quantity.EMPTY_START);
     compare(table, Quantity.RESTORE, "the backup", Quantity.BACKUP);
+    compare(table, Quantity.COLD_GETS, "etcd", Quantity.ETCD_COLD_GETS);
+    compare(table, Quantity.COLD_PUTS, "etcd", Quantity.ETCD_COLD_PUTS);
     return table;
   }
 

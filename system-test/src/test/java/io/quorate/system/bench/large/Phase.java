@@ -12,6 +12,7 @@ public enum Phase {
   RESTORE,
   HEAP,
   REQUESTS,
+  COLD,
   SNAPSHOT;
 
   /** Its name on the command line. */

@@ -17,6 +17,11 @@ enum Quantity {
   GETS("Gets of random keys", "a second"),
   PUTS("Puts of random keys", "a second"),
   PUT_P99("p99 of those puts", "ms"),
+  COLD_GETS("Gets with twice as much data as memory", "a second"),
+  ETCD_COLD_GETS("etcd: gets with twice as much data as memory", "a second"),
+  COLD_PUTS("Puts with twice as much data as memory", "a second"),
+  ETCD_COLD_PUTS("etcd: puts with twice as much data as memory", "a second"),
+  DISK("Files of a node, for each GB of data", "GB"),
   SNAPSHOT("Snapshots of all groups", "s"),
   HEAP("Largest heap of a node", "MB");
 

@@ -12,7 +12,6 @@ import io.quorate.system.bench.Jobs;
 import io.quorate.system.bench.JvmMemory;
 import io.quorate.system.bench.ProcessUsage;
 import io.quorate.system.bench.QuorateSide;
-import io.quorate.system.bench.Subject;
 import io.quorate.system.bench.WriteBack;
 import io.quorate.system.bench.profile.LayerProfile;
 import io.quorate.system.harness.AdminApi;
@@ -22,51 +21,58 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.ServerProcess;
-import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /** The phases of one round on a new Quorate cluster with default settings. */
 public final class QuorateRound {
   /** Bounds what hangs. */
   static final Duration DEADLINE = Duration.ofHours(1);
 
-  private static final Duration TURN = Duration.ofSeconds(30);
-  private static final int CONNECTIONS = 64;
-
   private final DevCluster cluster;
   private final Dataset dataset;
+  private final Confinement confinement;
   private final Recorder recorder;
   private final LayerProfile profile;
   private final QuorateChecks checks;
   private long largestHeapBytes;
 
-  private QuorateRound(DevCluster cluster, Dataset dataset, Recorder recorder, LayerProfile profile)
+  private QuorateRound(
+      DevCluster cluster,
+      Dataset dataset,
+      Confinement confinement,
+      Recorder recorder,
+      LayerProfile profile)
       throws IOException {
     this.cluster = cluster;
     this.dataset = dataset;
+    this.confinement = confinement;
     this.recorder = recorder;
     this.profile = profile;
     this.checks = new QuorateChecks(cluster, dataset);
   }
 
   /** Runs a round, and removes all of its files except the processes' logs. */
-  public static void run(
-      int nodes, Dataset dataset, Set<Phase> phases, Recorder recorder, LayerProfile profile)
+  public static void run(Round round, Recorder recorder, LayerProfile profile)
       throws IOException, InterruptedException {
     int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
-    var options = new DevCluster.Options(nodes, groups, Map.of(), false);
-    try (DevCluster cluster = DevCluster.start("large", options)) {
+    var options = new DevCluster.Options(round.nodes(), groups, Map.of(), false);
+    try (Confinement confinement = new Confinement(round);
+        DevCluster cluster = DevCluster.start("large", options)) {
       try {
-        new QuorateRound(cluster, dataset, recorder, profile).run(phases);
+        new QuorateRound(cluster, round.dataset(), confinement, recorder, profile)
+            .run(round.phases());
       } finally {
         cluster.discard();
       }
@@ -75,18 +81,17 @@ public final class QuorateRound {
 
   private void run(Set<Phase> phases) throws IOException, InterruptedException {
     checks.awaitServing(false);
-    if (phases.contains(Phase.START)) {
-      stop();
-      WriteBack.await();
-      start(Quantity.EMPTY_START, System.nanoTime());
-    }
-    Path file = cluster.data().resolve("records.ndjson");
-    load(file);
+    // This start also confines the servers.
+    stop();
+    WriteBack.await();
+    start(Quantity.EMPTY_START, System.nanoTime());
+    load();
     if (phases.contains(Phase.CRASH)) {
       crash(Quantity.CRASH);
     }
-    Files.delete(file);
     checks.verify("default");
+    double perNode = confinement.diskBytes() / (double) cluster.nodeIds().size();
+    recorder.add(Quantity.DISK, perNode / dataset.bytes(), "");
     if (phases.contains(Phase.REBOOT)) {
       crash(Quantity.REBOOT);
       checks.verify("default");
@@ -116,37 +121,29 @@ public final class QuorateRound {
       recorder.add(Quantity.HEAP, largestHeapBytes / 1e6, "");
     }
     // Last, because the puts replace the values that the other phases check.
-    if (phases.contains(Phase.REQUESTS)) {
-      requests();
-    }
+    requests(phases);
     if (phases.contains(Phase.SNAPSHOT)) {
       snapshots();
     }
   }
 
-  private void requests() throws IOException, InterruptedException {
+  private void requests(Set<Phase> phases) throws IOException, InterruptedException {
+    // What the load has left to be saved is no cost of these requests.
+    CpuMeter.awaitIncrements(QuorateSide.pids(cluster));
     QuorateSide side = new QuorateSide(cluster);
+    RandomRequests requests = new RandomRequests(dataset, confinement, recorder, side::protocol);
     try {
-      recorder.add(Quantity.GETS, turn(side, Quantity.GETS, Mix.GETS).perSecond(), "");
-      LoadResult puts = turn(side, Quantity.PUTS, Mix.PUTS);
-      recorder.add(Quantity.PUTS, puts.perSecond(), "");
-      recorder.add(Quantity.PUT_P99, puts.percentileMs(99), "");
+      if (phases.contains(Phase.REQUESTS)) {
+        var unused = profiled(Quantity.GETS, () -> requests.measure(Quantity.GETS, Mix.GETS));
+        LoadResult puts = profiled(Quantity.PUTS, () -> requests.measure(Quantity.PUTS, Mix.PUTS));
+        recorder.add(Quantity.PUT_P99, puts.percentileMs(99), "");
+      }
+      if (phases.contains(Phase.COLD)) {
+        requests.measureCold(cluster.nodeIds().size(), Quantity.COLD_GETS, Quantity.COLD_PUTS);
+      }
     } finally {
       side.signOut();
     }
-  }
-
-  /** Measures the second of two turns, and fails if a request fails. */
-  private LoadResult turn(QuorateSide side, Quantity quantity, Mix mix)
-      throws IOException, InterruptedException {
-    LoadSpec spec = LoadSpec.http(mix, CONNECTIONS).of(dataset.workload(mix));
-    Subject.Load load = Subject.of("Quorate", side, spec).load();
-    var unusedWarmUp = load.run(TURN);
-    LoadResult result = profiled(quantity, () -> load.run(TURN));
-    if (result.failed() > 0) {
-      throw new IOException(quantity.title + " failed: " + result.errors());
-    }
-    return result;
   }
 
   private void snapshots() throws IOException {
@@ -157,15 +154,34 @@ public final class QuorateRound {
     recorder.elapsed(Quantity.SNAPSHOT, begun, Map.of());
   }
 
-  private void load(Path file) throws IOException, InterruptedException {
-    dataset.write(file);
+  /** Streams the records through a named pipe, so that they take no disk space. */
+  private void load() throws IOException, InterruptedException {
+    Path pipe = cluster.data().resolve("records");
+    Command.run(List.of("mkfifo", pipe.toString()), Map.of(), Await.PATIENCE).orFail();
+    FutureTask<Boolean> writing =
+        new FutureTask<>(
+            () -> {
+              dataset.write(pipe);
+              return true;
+            });
+    Thread writer = new Thread(writing, "records");
+    writer.setDaemon(true);
     Map<String, String> environment = signIn();
     WriteBack.await();
     CpuMeter meter = new CpuMeter(QuorateSide.pids(cluster));
     long childrenBefore = ProcessUsage.endedChildrenCpuMicros();
     long begun = System.nanoTime();
-    List<String> command = cluster.distribution().command("kv", "import", file.toString());
+    writer.start();
+    List<String> command =
+        new ArrayList<>(List.of("sh", "-c", "exec \"$@\" <\"$0\"", pipe.toString()));
+    command.addAll(cluster.distribution().command("kv", "import", "-"));
     profiled(Quantity.LOAD, () -> Command.run(command, environment, DEADLINE)).orFail();
+    try {
+      var unused = writing.get();
+    } catch (ExecutionException e) {
+      throw new IOException("the records were not all written", e);
+    }
+    Files.delete(pipe);
     Map<String, Long> cpu = new LinkedHashMap<>(meter.usedMicros());
     cpu.put("CLI", ProcessUsage.endedChildrenCpuMicros() - childrenBefore);
     recorder.elapsed(Quantity.LOAD, begun, cpu);
@@ -219,6 +235,7 @@ public final class QuorateRound {
   private void start(Quantity quantity, long begun) throws IOException, InterruptedException {
     for (ServerProcess process : cluster.processes()) {
       process.restart();
+      confinement.add(List.of(process.pid()));
     }
     var unused =
         profiled(
