@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Storage nodes that go down later don't make a gateway unready: all gateways would be at once,
  * and a load balancer would then hide the responses that say what is wrong. {@code ?verbose} shows
- * it. The exceptions are a catalog that is older than the operator allows, a takeover, the
- * removal of the gateway's machine, and nodes that belong to another cluster.
+ * it. The exceptions are a catalog that is older than the operator allows, a takeover, the removal
+ * of the gateway's machine, and nodes that belong to another cluster.
  */
 final class HealthProbes {
   private final CatalogWatcher catalog;

@@ -17,7 +17,8 @@ class RecordMacTest {
   @Test
   void theFormatIsStable() {
     assertThat(HexFormat.of().formatHex(mac.sign(keys, RECORD)))
-        .isEqualTo("01630dcd2966c43366f4e1a44c0db120a55f276862fdda887f60145e20130d9ed258167ccae13c662d");
+        .isEqualTo(
+            "01630dcd2966c43366f4e1a44c0db120a55f276862fdda887f60145e20130d9ed258167ccae13c662d");
   }
 
   @Test
