@@ -122,7 +122,9 @@ public final class SessionCookie {
       int defaultPort = "https".equals(uri.getScheme()) ? 443 : 80;
       int originPort = uri.getPort() < 0 ? defaultPort : uri.getPort();
       int ownPort = authority.port() <= 0 ? defaultPort : authority.port();
-      return authority.host().equalsIgnoreCase(uri.getHost()) && originPort == ownPort;
+      return uri.isAbsolute()
+          && authority.host().equalsIgnoreCase(uri.getHost())
+          && originPort == ownPort;
     } catch (URISyntaxException opaque) {
       return false; // a malformed origin is never ours
     }
