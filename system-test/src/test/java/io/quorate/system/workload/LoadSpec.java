@@ -6,6 +6,7 @@ import io.quorate.cli.bench.workload.KeySpace;
 import io.quorate.cli.bench.workload.Mix;
 import io.quorate.cli.bench.workload.Workload;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A load that any kind of cluster can be put under.
@@ -18,6 +19,7 @@ public record LoadSpec(
   public static final int KEYS = 100_000;
   public static final int VALUE_BYTES = 256;
   private static final int SCAN_ROWS = 100;
+  private static final AtomicLong PLANS = new AtomicLong();
 
   /** How requests travel. */
   public enum Wire {
@@ -70,7 +72,21 @@ public record LoadSpec(
     return workload.valueBytes() > VALUE_BYTES;
   }
 
+  /**
+   * Each plan draws other keys. With one seed, a turn would repeat the keys of its warm-up, and find
+   * them in every cache.
+   */
   public LoadPlan plan(Duration duration) {
-    return LoadPlans.atRate(perSecond, workload, connections, duration);
+    Workload drawn =
+        new Workload(
+            workload.mix(),
+            workload.distribution(),
+            workload.keys(),
+            workload.keySpace(),
+            workload.valueBytes(),
+            workload.seed() + (PLANS.getAndIncrement() << Integer.SIZE),
+            workload.firstInsert(),
+            workload.withRequestIds());
+    return LoadPlans.atRate(perSecond, drawn, connections, duration);
   }
 }
