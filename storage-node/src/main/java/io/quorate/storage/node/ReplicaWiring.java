@@ -39,6 +39,7 @@ import io.quorate.storage.data.raft.log.LogDamageException;
 import io.quorate.storage.data.raft.log.SharedLog;
 import io.quorate.storage.data.reads.DiskReads;
 import io.quorate.storage.data.reads.FairReads;
+import io.quorate.storage.data.replica.CheckpointSchedule;
 import io.quorate.storage.data.replica.GroupSnapshots;
 import io.quorate.storage.data.replica.IncrementSchedule;
 import io.quorate.storage.data.replica.ReplicaFactory;
@@ -80,7 +81,7 @@ import java.util.function.Supplier;
 final class ReplicaWiring implements ReplicaFactory {
   private static final int READ_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
   private static final int MAX_QUEUED_READS = 1_024;
-  private static final long INCREMENT_CHECK_MS = 500;
+  private static final long SAVING_CHECK_MS = 500;
 
   final UsageLedger usage = new UsageLedger();
   final SharedLog log;
@@ -115,6 +116,10 @@ final class ReplicaWiring implements ReplicaFactory {
   /** Writes one snapshot at a time, so that a node with many groups keeps capacity for requests. */
   private final ExecutorService snapshotThread =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshots", true));
+
+  /** Checkpoints bound the time of a start, so they wait for no other background work. */
+  private final ScheduledExecutorService checkpointThread =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("checkpoints", true));
 
   /** Increments have a thread of their own, because a full snapshot can take many minutes. */
   private final ScheduledExecutorService incrementThread =
@@ -181,6 +186,7 @@ final class ReplicaWiring implements ReplicaFactory {
         "saving the limits", () -> limits.saveIfChanged(process.feed.tenants()));
     var unused = process.feed.subscribe(view -> tenantRules.learn(process.feed.tenants()));
     disk.refresh();
+    scheduleCheckpoints();
     scheduleIncrements();
     process.everySecond("checking free disk space", 1, disk::refresh);
     process.everySecond(
@@ -249,9 +255,6 @@ final class ReplicaWiring implements ReplicaFactory {
     GroupStateMachine machine =
         GroupStateMachine.open(
             groupId, process.storeLocation.of(groupId), stores, snapshots, snapshotThread);
-    if (process.storeLocation.isExternal()) {
-      machine.requireLogCheck();
-    }
     List<Member> members =
         voters.stream().map(nodeId -> new Member(nodeId, false, 0, 0, false)).toList();
     RaftReplica replica = openRaft(groupId, members, machine, home);
@@ -311,12 +314,19 @@ final class ReplicaWiring implements ReplicaFactory {
   }
 
   private void scheduleIncrements() {
-    IncrementSchedule schedule =
-        new IncrementSchedule(process.config.raft().snapshotLogBytes(), MonotonicClock::nowMs);
-    Runnable tick =
-        () -> schedule.tick(replicas.serving().toList(), disk.getAsBoolean(), isRestoring());
+    IncrementSchedule schedule = new IncrementSchedule(MonotonicClock::nowMs);
+    Runnable tick = () -> schedule.tick(replicas.serving().toList(), disk.getAsBoolean());
     new RepeatedTask("writing increments", tick)
-        .start(incrementThread, INCREMENT_CHECK_MS, INCREMENT_CHECK_MS);
+        .start(incrementThread, SAVING_CHECK_MS, SAVING_CHECK_MS);
+  }
+
+  private void scheduleCheckpoints() {
+    CheckpointSchedule schedule =
+        new CheckpointSchedule(process.config.raft().snapshotLogBytes(), MonotonicClock::nowMs);
+    Runnable tick =
+        () -> schedule.tick(replicas.serving().map(Group::machine).toList(), disk.isNearlyFull());
+    new RepeatedTask("writing checkpoints", tick)
+        .start(checkpointThread, SAVING_CHECK_MS, SAVING_CHECK_MS);
   }
 
   boolean isRestoring() {
@@ -399,5 +409,6 @@ final class ReplicaWiring implements ReplicaFactory {
     diskThreads.shutdown();
     snapshotThread.shutdown();
     incrementThread.shutdown();
+    checkpointThread.shutdown();
   }
 }

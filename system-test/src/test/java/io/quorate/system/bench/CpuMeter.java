@@ -1,6 +1,6 @@
 package io.quorate.system.bench;
 
-import io.quorate.storage.data.replica.IncrementSchedule;
+import io.quorate.storage.data.replica.CheckpointSchedule;
 import io.quorate.system.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,9 +9,9 @@ import java.util.Map;
 
 /** The CPU time that named processes use between its making and a reading. */
 public final class CpuMeter {
-  /** Quorate writes an increment once its writes have paused for nearly this long. */
-  static final Duration INCREMENT_DELAY =
-      Duration.ofMillis(IncrementSchedule.IDLE_MS).plusSeconds(1);
+  /** Quorate writes a checkpoint once its writes have paused for nearly this long. */
+  static final Duration CHECKPOINT_DELAY =
+      Duration.ofMillis(CheckpointSchedule.IDLE_MS).plusSeconds(1);
 
   private static final long IDLE_WINDOW_MS = 300;
 
@@ -37,8 +37,8 @@ public final class CpuMeter {
   }
 
   /** Waits until nodes whose writes have just ended have saved them, and are idle. */
-  public static void awaitIncrements(Map<String, Long> pids) throws InterruptedException {
-    Thread.sleep(INCREMENT_DELAY.toMillis());
+  public static void awaitCheckpoints(Map<String, Long> pids) throws InterruptedException {
+    Thread.sleep(CHECKPOINT_DELAY.toMillis());
     awaitIdle(pids);
   }
 

@@ -47,8 +47,8 @@ public final class MeasuringLoop {
 
   @Mixin final LayerProfile profile = new LayerProfile();
 
-  /** By this time, the servers have begun the increments for all writes so far. */
-  private long incrementsDueNanos = System.nanoTime();
+  /** By this time, the servers have begun the checkpoints for all writes so far. */
+  private long checkpointsDueNanos = System.nanoTime();
 
   /**
    * The turns of each subject.
@@ -134,14 +134,14 @@ public final class MeasuringLoop {
   }
 
   private void loadEnded(Subject subject) {
-    if (subject.hasIncrements()) {
-      incrementsDueNanos = System.nanoTime() + CpuMeter.INCREMENT_DELAY.toNanos();
+    if (subject.hasCheckpoints()) {
+      checkpointsDueNanos = System.nanoTime() + CpuMeter.CHECKPOINT_DELAY.toNanos();
     }
   }
 
   /** Waits for background work, so that no subject pays for what the previous one has left. */
   void settle(List<Subject> subjects) throws IOException, InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(incrementsDueNanos - System.nanoTime());
+    TimeUnit.NANOSECONDS.sleep(checkpointsDueNanos - System.nanoTime());
     Map<String, Long> pids = new LinkedHashMap<>();
     for (Subject subject : subjects) {
       subject.pids().forEach((process, pid) -> pids.put(subject.name() + " " + process, pid));

@@ -12,10 +12,10 @@ import java.util.Map;
  * Running servers together with a load for them, which the {@link MeasuringLoop} applies in turns.
  *
  * @param hasCompilers whether the servers compile their code while they run
- * @param hasIncrements whether the servers write increments some time after the load has ended
+ * @param hasCheckpoints whether the servers write checkpoints some time after the load has ended
  */
 public record Subject(
-    String name, Map<String, Long> pids, Load load, boolean hasCompilers, boolean hasIncrements) {
+    String name, Map<String, Long> pids, Load load, boolean hasCompilers, boolean hasCheckpoints) {
 
   /** Sends requests for a time, and blocks meanwhile. */
   public interface Load {

@@ -6,7 +6,7 @@ import io.quorate.system.checker.HistoryJudge;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
-import io.quorate.system.harness.Reboot;
+import io.quorate.system.harness.LostStores;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.RegisterLoad;
@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Kills processes with SIGKILL under load: a group's leader, any node as by a reboot, and then all
- * at once. It checks the clients' history against the stored data. Unlike {@link FaultIT}, it needs
- * no root and runs in every build.
+ * Kills processes with SIGKILL under load: a group's leader, any node that also loses its stores,
+ * and then all at once. It checks the clients' history against the stored data. Unlike {@link
+ * FaultIT}, it needs no root and runs in every build.
  *
  * <p>{@code -Dcrash.rounds=5} runs more rounds, and {@code -Dcrash.seed=N} replays the choices.
  */
@@ -52,10 +52,10 @@ final class CrashIT {
         awaitSteadyLoad(recorder, keys);
         killAndRestart(pick(cluster.admin().dataGroups()).leader(), false, recorder, keys);
         killAndRestart(pick(cluster.nodeIds()), true, recorder, keys);
-        long rollbacks = rollbacks();
+        long reopened = reopened();
         cluster.killAll();
         cluster.startAgain();
-        assertThat(rollbacks()).as("stores that were used again").isGreaterThan(rollbacks);
+        assertThat(reopened()).as("stores that were used again").isGreaterThan(reopened);
       }
       awaitSteadyLoad(recorder, keys);
     }
@@ -69,11 +69,11 @@ final class CrashIT {
         .allSatisfy(group -> assertThat(group.members()).hasSameSizeAs(cluster.nodeIds()));
   }
 
-  private long rollbacks() throws IOException {
+  private long reopened() throws IOException {
     long count = 0;
     for (String nodeId : cluster.nodeIds()) {
       String log = Files.readString(cluster.node(nodeId).log(), StandardCharsets.ISO_8859_1);
-      count += log.lines().filter(line -> line.contains("rolled back to index")).count();
+      count += log.lines().filter(line -> line.contains("opened at its checkpoint")).count();
     }
     return count;
   }
@@ -82,11 +82,11 @@ final class CrashIT {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private void killAndRestart(String nodeId, boolean isReboot, Recorder recorder, LoadKeys keys)
+  private void killAndRestart(String nodeId, boolean losesStores, Recorder recorder, LoadKeys keys)
       throws Exception {
     cluster.node(nodeId).kill();
-    if (isReboot) {
-      Reboot.simulate(cluster.data().resolve(nodeId));
+    if (losesStores) {
+      LostStores.simulate(cluster.data().resolve(nodeId));
     }
     awaitSteadyLoad(recorder, keys);
     cluster.node(nodeId).restart();

@@ -50,9 +50,19 @@ final class ApplyLoop {
     this.reference = reference;
     this.home = home;
     ReplicaDisk.Snapshot snapshot = disk.snapshot();
-    long first = snapshot == null ? 1 : snapshot.index();
     machine.recover(
-        (index, term) -> index >= first && index <= disk.lastIndex() && disk.termAt(index) == term);
+        new StateMachine.LogEntries() {
+          @Override
+          public boolean has(long index, long term) {
+            return index >= firstIndex() && index <= disk.lastIndex() && disk.termAt(index) == term;
+          }
+
+          @Override
+          public long firstIndex() {
+            ReplicaDisk.Snapshot newest = disk.snapshot();
+            return newest == null ? 1 : newest.index();
+          }
+        });
     this.appliedIndex = machine.appliedIndex();
     if (snapshot != null && snapshot.index() > appliedIndex) {
       load(snapshot);

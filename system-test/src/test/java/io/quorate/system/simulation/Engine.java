@@ -64,7 +64,7 @@ final class Engine {
     }
     for (SimulatedReplica replica : replicas) {
       // Closed, so that the test's process lets go of the files; what that leaves is then torn.
-      // One that a snapshot is written of stays open, and so has no mark of a clean close.
+      // One that a snapshot is written of stays open, as after a kill.
       if (!replica.raft().applying().isSnapshotting()) {
         replica.group().machine().close();
         tear(replica.stateHome());

@@ -41,9 +41,11 @@ final class SuccessorWatch {
     seen = next;
   }
 
-  /** True unless polls have shown the opposite, so also while the store can't be read. */
+  /** True unless recent polls have shown the opposite, so also while the store can't be read. */
   boolean mayRun(String successor) {
     Seen last = seen.get(successor);
-    return last == null || !last.hasStopped();
+    return last == null
+        || !last.hasStopped()
+        || nanoTime.getAsLong() - last.untilNanos() > Takeovers.SILENCE.toNanos();
   }
 }

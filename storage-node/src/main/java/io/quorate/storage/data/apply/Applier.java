@@ -97,8 +97,6 @@ final class Applier {
   /** That of the current command. */
   private WriteContext context = WriteContext.NONE;
 
-  private long insertBlockBytes;
-
   /**
    * Resumes from the store's position.
    *
@@ -135,11 +133,6 @@ final class Applier {
   /** For any thread. */
   TenantChanges tenantChanges() {
     return writer.tenantChanges();
-  }
-
-  /** The size of the blocks that this applier has applied and that could only create keys. */
-  long insertBlockBytes() {
-    return insertBlockBytes;
   }
 
   /** The current position, unpublished writes included. */
@@ -498,9 +491,6 @@ final class Applier {
     }
     Outcome.Ingested outcome =
         new IngestRun(writer, operation, storeShard(operation), revision + 1, stampMs).write(store);
-    if (operation.mode() == Operation.Ingest.Mode.IF_ABSENT) {
-      insertBlockBytes += operation.block().encodedBytes();
-    }
     revision = outcome.revision();
     return outcome;
   }

@@ -6,6 +6,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.data.apply.handover.MoveRun;
+import io.quorate.storage.data.apply.saving.CheckpointWriter;
 import io.quorate.storage.data.apply.saving.SnapshotFiles;
 import io.quorate.storage.data.apply.saving.StateLoader;
 import io.quorate.storage.data.apply.saving.StateSaver;
@@ -13,7 +14,6 @@ import io.quorate.storage.data.apply.saving.StoreDirectories;
 import io.quorate.storage.data.apply.saving.StoreOpener;
 import io.quorate.storage.data.apply.saving.StoreOwner;
 import io.quorate.storage.data.apply.saving.StoreUpkeep;
-import io.quorate.storage.data.apply.saving.UsageFile;
 import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.DroppedParts;
 import io.quorate.storage.data.apply.state.OpenTransactions;
@@ -59,9 +59,9 @@ import org.slf4j.LoggerFactory;
  * each batch atomically, and provides views to readers.
  *
  * <p>A replica whose state may not match the log must not serve requests. So the first throwable of
- * any kind is fatal: the store gets no clean-shutdown marker, no more entries are applied, and no
- * more views are opened. The Raft engine calls it on the apply thread; {@link #view}, {@link
- * #position} and {@link #failure} are for any thread.
+ * any kind is fatal: the store loses its checkpoint, no more entries are applied, and no more views
+ * are opened. The Raft engine calls it on the apply thread; {@link #view}, {@link #position} and
+ * {@link #failure} are for any thread.
  */
 public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
@@ -69,6 +69,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   private final String groupId;
   private final StoreOpener opener;
+  private final CheckpointWriter checkpoints;
   private final StateSaver saver;
   private final StateLoader loader;
   private final StoreUpkeep upkeep;
@@ -100,9 +101,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     this.groupId = groupId;
     this.opener = opener;
     StoreOwner owner = new Owner();
-    this.saver = new StateSaver(groupId, owner, files, background);
+    this.checkpoints = new CheckpointWriter(groupId, owner, opener);
+    this.saver = new StateSaver(groupId, owner, files, checkpoints, background);
     this.loader = new StateLoader(groupId, owner, opener, files, saver);
-    this.upkeep = new StoreUpkeep(groupId, owner, background);
+    this.upkeep = new StoreUpkeep(groupId, owner, checkpoints, background);
     this.droppedParts = new DroppedParts(groupId);
     this.applier = new Applier(handle, droppedParts, this::changed);
     this.published = PublishedState.of(handle, applier);
@@ -116,23 +118,19 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
    */
   public static GroupStateMachine open(
       String groupId, Path directory, MvccStores stores, SnapshotFiles files, Executor background) {
-    StoreOpener opener =
-        new StoreOpener(stores, new StoreDirectories(directory), new UsageFile(directory));
+    StoreOpener opener = new StoreOpener(stores, new StoreDirectories(directory));
     StoreHandle handle = opener.open();
     try {
       return new GroupStateMachine(groupId, opener, files, background, handle);
     } catch (StoreFailedException e) {
-      handle.store().abandon();
+      handle.store().distrust();
+      opener.close(handle);
       throw e;
     }
   }
 
-  /**
-   * Makes {@link #recover} discard even a cleanly closed store if the log lacks its last entry. A
-   * log in another directory can have been restored without the store.
-   */
-  public void requireLogCheck() {
-    published.handle().requireLogCheck();
+  public String groupId() {
+    return groupId;
   }
 
   /** Sets the only listener; notifies it at once if the replica has already failed. */
@@ -157,6 +155,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** See {@link MvccStore#isCold}; for any thread. */
   public boolean isCold() {
     return published.handle().store().isCold();
+  }
+
+  /** Makes the store durable; for any thread. */
+  public CheckpointWriter checkpoints() {
+    return checkpoints;
   }
 
   /** Saves the state in increments; for any thread. */
@@ -323,10 +326,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   public void apply(EntryRun run) {
     requireServing();
     List<Answer> answers = new ArrayList<>();
+    long entryBytes = 0;
+    operations = 0;
+    checkpoints.beginRun();
     try {
-      long entryBytes = 0;
-      operations = 0;
-      long blockBytesBefore = applier.insertBlockBytes();
       while (run.next()) {
         long discards = deletions().discards();
         applyEntry(run, answers);
@@ -336,13 +339,12 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         entryBytes += run.entry().length;
       }
       publish();
-      saver
-          .unsaved()
-          .applied(entryBytes, applier.insertBlockBytes() - blockBytesBefore, operations);
     } catch (Throwable e) {
       fail(e);
       answers.forEach(answer -> answer.proposal().lost("the replica failed while applying"));
       throw e;
+    } finally {
+      checkpoints.endRun(entryBytes, operations);
     }
     answers.forEach(this::deliver);
   }
@@ -354,6 +356,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       saver.stopKeepingChanges();
     }
     publish();
+    checkpoints.freeSpace();
   }
 
   private record Answer(AppliedProposal proposal, List<CommandResult> results) {}
@@ -361,7 +364,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private void applyEntry(EntryRun run, List<Answer> answers) {
     Proposal proposal = run.proposal();
     if (run.index() <= applier.appliedIndex()) {
-      // Replayed after a restart with a trusted store; this process did not propose it.
+      // The checkpoint from which the store was opened has it; this process did not propose it.
       if (proposal != null) {
         proposal.lost("the entry was applied before");
       }
@@ -424,6 +427,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   @Override
   public void recover(LogEntries log) {
+    checkpoints.follow(log);
     loader.recover(log);
   }
 
@@ -553,8 +557,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Closes the store, cleanly unless the replica failed. Call it after closing the Raft replica.
-   * Waits for readers.
+   * Closes the store, with a last checkpoint unless the replica failed. Call it after closing the
+   * Raft replica. Waits for readers.
    */
   @Override
   public void close() {
@@ -565,9 +569,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     saver.close(failure instanceof DivergenceException);
     applier.requests().close();
     StoreHandle handle = published.handle();
-    // After a failure, a clean close would mark files as trusted that may hold a partial batch.
-    boolean isSound = failure == null && !handle.mayBeAheadOfLog();
-    handle.retire(() -> end(handle, isSound));
+    handle.retire(() -> end(handle));
     try {
       if (!handle.awaitUnused(CLOSE_TIMEOUT_MS)) {
         LOG.warn("group {}: readers keep the store open", groupId);
@@ -577,11 +579,13 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
   }
 
-  private void end(StoreHandle handle, boolean cleanly) {
-    if (cleanly) {
+  private void end(StoreHandle handle) {
+    try {
+      if (failure == null) {
+        checkpoints.beforeClose(handle);
+      }
+    } finally {
       opener.close(handle);
-    } else {
-      handle.store().abandon();
     }
   }
 }

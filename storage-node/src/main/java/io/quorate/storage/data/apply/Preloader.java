@@ -8,8 +8,9 @@ import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.LogEntry;
 import io.quorate.storage.data.reads.DiskReads;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -29,19 +30,27 @@ final class Preloader {
 
   /** Does not wait. */
   void preload(LogEntry entry) {
-    List<byte[]> keys = new ArrayList<>();
+    Map<Integer, List<byte[]>> byTenant = new HashMap<>();
+    int count = 0;
     for (Command command : entry.commands()) {
-      if (command instanceof Command.Data data && keys.size() < MAX_KEYS) {
-        addKeys(data.operation().plain(), keys);
+      if (command instanceof Command.Data data && count < MAX_KEYS) {
+        Operation write = data.operation().plain();
+        List<byte[]> keys = keysOf(write);
+        count += keys.size();
+        if (!keys.isEmpty()) {
+          byTenant.computeIfAbsent(write.tenantId(), any -> new ArrayList<>()).addAll(keys);
+        }
       }
     }
-    // The apply thread is about to read the first one itself.
-    if (keys.size() > 1) {
-      disk.preload(0, keys.subList(1, keys.size()), this::read, work -> {}, () -> {});
+    // The apply thread is about to read a single key itself.
+    if (count > 1) {
+      byTenant.forEach(
+          (tenant, keys) -> disk.preload(tenant, keys, this::read, work -> {}, () -> {}));
     }
   }
 
-  private static void addKeys(Operation write, List<byte[]> keys) {
+  private static List<byte[]> keysOf(Operation write) {
+    List<byte[]> keys = new ArrayList<>();
     if (write instanceof Operation.Put
         || write instanceof Operation.Delete
         || write instanceof Operation.OfTxn) {
@@ -49,13 +58,14 @@ final class Preloader {
         keys.add(StoreKeys.of(write.tenantId(), write.shardOf(range.start()), range.start()));
       }
     }
+    return keys;
   }
 
-  private Object read(byte[] key) {
+  private void read(byte[] key) {
     try (StateView view = views.get()) {
       // The newest revision needs no search of the history.
       var store = view.handle().store();
-      return Optional.ofNullable(store.get(key, store.position().revision()));
+      var unused = store.get(key, store.position().revision());
     }
   }
 }

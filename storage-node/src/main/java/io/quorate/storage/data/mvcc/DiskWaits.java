@@ -7,15 +7,24 @@ import java.util.function.Supplier;
  * is a property of the thread's work, so that it covers all lookups that one request causes.
  */
 public final class DiskWaits {
-  /** A large value has 17 records, and a descent has about ten. */
-  private static final int MAX_FETCHES = 64;
+  private static final ThreadLocal<DiskWaits> OF_THREAD = ThreadLocal.withInitial(DiskWaits::new);
 
-  private static final ThreadLocal<Boolean> FORBIDDEN = ThreadLocal.withInitial(() -> false);
+  private boolean areForbidden;
+  private int count;
 
   private DiskWaits() {}
 
-  public static boolean areForbidden() {
-    return FORBIDDEN.get();
+  /**
+   * Precedes each read from disk by a store.
+   *
+   * @throws NotCachedException if the thread must not wait
+   */
+  public static void begin() {
+    DiskWaits waits = OF_THREAD.get();
+    if (waits.areForbidden) {
+      throw new NotCachedException();
+    }
+    waits.count++;
   }
 
   /**
@@ -24,41 +33,21 @@ public final class DiskWaits {
    * @throws NotCachedException if it needs a page that is not cached
    */
   public static <T> T forbid(Supplier<T> read) {
-    boolean before = FORBIDDEN.get();
-    FORBIDDEN.set(true);
+    DiskWaits waits = OF_THREAD.get();
+    boolean before = waits.areForbidden;
+    waits.areForbidden = true;
     try {
       return read.get();
     } finally {
-      FORBIDDEN.set(before);
+      waits.areForbidden = before;
     }
   }
 
-  /** Runs work that can't be repeated, such as the close that falls to a store's last reader. */
-  public static void allow(Runnable work) {
-    boolean before = FORBIDDEN.get();
-    FORBIDDEN.set(false);
-    try {
-      work.run();
-    } finally {
-      FORBIDDEN.set(before);
-    }
-  }
-
-  /**
-   * Brings the pages that a short read needs into the page cache, and discards its result. It waits
-   * for the disk outside of the store's locks, so it delays neither readers nor the writer.
-   *
-   * @return the number of reads from disk
-   */
-  public static int preload(Supplier<?> read) {
-    for (int fetches = 0; fetches < MAX_FETCHES; fetches++) {
-      try {
-        var unused = forbid(read);
-        return fetches;
-      } catch (NotCachedException missing) {
-        missing.fetch();
-      }
-    }
-    return MAX_FETCHES;
+  /** Runs a read that may wait, and returns the number of its reads from disk. */
+  public static int count(Runnable read) {
+    DiskWaits waits = OF_THREAD.get();
+    int before = waits.count;
+    read.run();
+    return waits.count - before;
   }
 }

@@ -6,7 +6,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -45,15 +44,6 @@ public interface MvccStore extends AutoCloseable {
 
   /** The live keys of a range without their values, which together may be larger than the heap. */
   List<KeyVersion> latestWithoutValues(byte[] start, byte[] end, int limit);
-
-  /**
-   * Visits all live keys in ascending order, and checks that lookups lead to them. Nothing may
-   * write to the store meanwhile.
-   *
-   * @param visitor must not use the store
-   * @throws StoreFailedException if the store is damaged
-   */
-  void forEachLatest(Consumer<RowView> visitor);
 
   /** The keys of {@link #latestWithoutValues}. */
   default List<byte[]> latestKeys(byte[] start, byte[] end, int limit) {
@@ -164,7 +154,7 @@ public interface MvccStore extends AutoCloseable {
   /** Whether current keys had to be read from disk in the last seconds; see {@link DiskWaits}. */
   boolean isCold();
 
-  /** The store's size on disk and in memory, in bytes. */
+  /** The bytes of the current keys and of the history, without the garbage in their files. */
   long sizeBytes();
 
   /** The size of the history of each of the {@link Keyspaces} that has any, compacted or not. */
@@ -173,12 +163,77 @@ public interface MvccStore extends AutoCloseable {
   /**
    * Drops the history that pins and kept changes no longer hold.
    *
-   * <p>Returns a task that reclaims unused disk space and merges history files, to be run once on a
-   * background thread while the store stays in use; empty when there is little to gain, or while
-   * such a task is pending. The task stops early when the store is closed, and never throws: a
-   * failure leaves the store unchanged, except that damage poisons it. For any thread.
+   * <p>Returns a task that merges history files, to be run once on a background thread while the
+   * store stays in use; empty when there is little to gain, or while such a task is pending. The
+   * task stops early when the store is closed, and never throws: a failure leaves the store
+   * unchanged, except that damage poisons it. For any thread.
    */
   Optional<Runnable> reclaim();
+
+  /**
+   * The last checkpoint.
+   *
+   * @param attachment as it was passed to {@link #freeze}
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Saved(Position position, byte[] attachment) {}
+
+  /** Empty if the store has no checkpoint yet. For any thread. */
+  Optional<Saved> saved();
+
+  /**
+   * What the next checkpoint would do.
+   *
+   * @param writtenBytes the files of the current keys that it would sync
+   * @param obsoleteBytes the files that it would delete
+   */
+  record Unsaved(long writtenBytes, long obsoleteBytes) {}
+
+  /** For any thread. */
+  Unsaved unsaved();
+
+  /**
+   * Fixes the content of the next checkpoint, without waiting for the disk. All writes must be
+   * published, the writer must pause during the call, and the previous checkpoint must be closed.
+   *
+   * @param attachment is saved with the checkpoint
+   */
+  PendingCheckpoint freeze(byte[] attachment);
+
+  /** A frozen state, which one thread makes durable while the writes continue. */
+  interface PendingCheckpoint extends AutoCloseable {
+    Position position();
+
+    /**
+     * Makes it the state that {@link MvccStores#open} finds, and deletes the files that only the
+     * previous checkpoint needed. A failed sync poisons the store.
+     *
+     * @param beforeStep may throw to end the work
+     * @throws IOException if a file can't be written or deleted; the store stays usable
+     */
+    void commit(Runnable beforeStep) throws IOException;
+
+    @Override
+    void close();
+  }
+
+  /**
+   * Copies the live records out of files with much garbage, so that the next checkpoint deletes
+   * those. It blocks a background thread while the store stays in use.
+   *
+   * @param isDiskLow tolerates less garbage
+   * @param beforeStep may throw to end the work
+   */
+  void clean(boolean isDiskLow, Runnable beforeStep) throws IOException;
+
+  /** What background work needs from the owner of the store's writing thread. */
+  interface Writer {
+    /** Runs a short change while all writes are published and the writer pauses. */
+    void betweenWrites(Runnable step) throws IOException;
+
+    /** Freezes and commits a new checkpoint. */
+    void checkpoint() throws IOException;
+  }
 
   /**
    * Rewrites the files that may have data which was deleted and compacted, or purged, by a
@@ -186,21 +241,15 @@ public interface MvccStore extends AutoCloseable {
    * store is closed.
    *
    * @return false if it must wait for an older pin, for kept changes or for {@link #reclaim}
-   * @throws IOException if the disk lacks the space, or the copy can't catch up with the writes
+   * @throws IOException if the disk lacks the space
    */
-  boolean erase(long revision) throws IOException;
+  boolean erase(long revision, Writer writer) throws IOException;
 
-  /** Closes cleanly: after this the files can be trusted by the next open. */
+  /** Releases the files, and keeps those of the last checkpoint. Idempotent. */
   @Override
   void close();
 
-  /**
-   * Releases the files without a clean shutdown, so that the next open does not trust them: they
-   * may hold a partial batch. Idempotent; does nothing after a close.
-   */
-  void abandon();
-
-  /** Keeps {@link MvccStores#rollBack} from reusing this store after a kill; for any thread. */
+  /** Deletes the last checkpoint, and prevents further ones; for any thread. */
   void distrust();
 
   /** Decides what {@link #putSorted} writes. */

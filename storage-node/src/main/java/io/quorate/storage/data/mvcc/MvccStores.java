@@ -9,18 +9,13 @@ import java.util.Optional;
 public interface MvccStores {
 
   /**
-   * Opens the store that a clean shutdown left. Empty when there is none, or it cannot be trusted:
-   * not closed cleanly, incomplete, or of another format. Damaged records are found later, when
-   * they are read.
+   * Opens a store at its last checkpoint, however its process has ended. Empty if it has none, or
+   * if that is damaged or of another format. Damaged records are found later, when they are read.
    */
-  Optional<MvccStore> openTrusted(Path directory);
+  Optional<MvccStore> open(Path directory);
 
-  /**
-   * Opens the store of a killed process at the position that it published last. Empty when that is
-   * not possible, as after a restart of the machine. The files were never synced, so the caller
-   * must compare the keys with the position's checksum.
-   */
-  Optional<MvccStore> rollBack(Path directory);
+  /** The size of a store of an earlier release, which can't be opened; otherwise 0. */
+  long earlierFormatBytes(Path directory);
 
   /** Makes an empty store, removing whatever the directory held. */
   MvccStore create(Path directory);

@@ -7,19 +7,7 @@ package io.quorate.storage.data.mvcc;
 public final class NotCachedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final transient Runnable fetch;
-
-  /**
-   * Creates the exception for some missing pages.
-   *
-   * @param fetch reads them into the page cache; it must be safe after the store has closed
-   */
-  public NotCachedException(Runnable fetch) {
+  NotCachedException() {
     super("the data is not in the page cache", null, false, false);
-    this.fetch = fetch;
-  }
-
-  void fetch() {
-    fetch.run();
   }
 }

@@ -53,14 +53,4 @@ public record Stamp(long timeMs, int authorId, @Nullable Author author) {
         ? new Stamp(timeMs, 0, Author.read(in))
         : new Stamp(timeMs, Math.max(0, code - NAMED), null);
   }
-
-  /** Reads a stamp without creating one. */
-  public static void read(ByteReader in, RowView row) {
-    row.timeMs = in.varint();
-    int code = in.boundedVarint("author", Integer.MAX_VALUE);
-    row.authorId = Math.max(0, code - NAMED);
-    if (code == NAMED) {
-      var unused = Author.read(in);
-    }
-  }
 }

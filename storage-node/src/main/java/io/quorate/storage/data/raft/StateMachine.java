@@ -76,9 +76,12 @@ public interface StateMachine {
   /** The engine hit an unrecoverable error; the replica no longer serves requests. */
   void failed(Throwable error);
 
-  /** The replica's log, as it is on disk at the start. */
+  /** The durable part of the replica's log. For any thread, also after the replica's close. */
   interface LogEntries {
     boolean has(long index, long term);
+
+    /** A snapshot has replaced the entries before this index. */
+    long firstIndex();
   }
 
   /** Committed entries, in index order; only data entries, never the engine's own. */

@@ -8,7 +8,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +51,7 @@ public final class DiskReads {
    * @param refusal as {@link ReadTask#refusal}, if a part of the items was shed
    */
   public <T> void preload(
-      int line, List<T> items, Function<T, ?> read, Consumer<long[]> done, Runnable refusal) {
+      int line, List<T> items, Consumer<T> read, Consumer<long[]> done, Runnable refusal) {
     long[] work = new long[items.size()];
     int parts = Math.min(THREADS, items.size());
     AtomicInteger unfinished = new AtomicInteger(parts);
@@ -67,21 +66,24 @@ public final class DiskReads {
       int first = part;
       Runnable fetch =
           () -> {
-            for (int i = first; i < work.length && !isRefused.get(); i += parts) {
-              work[i] = (long) Work.DISK_READ * preloadQuietly(items.get(i), read);
-            }
-            if (unfinished.decrementAndGet() == 0) {
-              done.accept(work);
+            try {
+              for (int i = first; i < work.length && !isRefused.get(); i += parts) {
+                work[i] = (long) Work.DISK_READ * preloadQuietly(items.get(i), read);
+              }
+            } finally {
+              if (unfinished.decrementAndGet() == 0) {
+                done.accept(work);
+              }
             }
           };
       execute(new ReadTask(line, (long) Work.DISK_READ * work.length / parts, fetch, refuseOnce));
     }
   }
 
-  private static <T> int preloadQuietly(T item, Function<T, ?> read) {
+  private static <T> int preloadQuietly(T item, Consumer<T> read) {
     try {
-      return DiskWaits.preload(() -> read.apply(item));
-    } catch (RuntimeException | Error e) {
+      return DiskWaits.count(() -> read.accept(item));
+    } catch (RuntimeException e) {
       // The read whose result counts follows, and reports a lasting failure.
       LOG.debug("data not preloaded", e);
       return 0;

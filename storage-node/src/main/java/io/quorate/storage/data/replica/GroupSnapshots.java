@@ -104,7 +104,7 @@ public final class GroupSnapshots implements SnapshotFiles {
         "snapshot not written",
         () -> {
           SnapshotWriter.write(view, file, clusterId.get(), groupId, nowMs, throttle, cancelled);
-          archive.add(file);
+          archive.addAutomatic(file);
           chain.adopt(file);
         });
   }
@@ -245,7 +245,7 @@ public final class GroupSnapshots implements SnapshotFiles {
           "snapshot not written",
           () -> {
             chain.linkInto(directory);
-            archive.add(directory);
+            archive.addAutomatic(directory);
           });
     }
 

@@ -22,14 +22,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each group has one directory, in which a snapshot is named {@code <group>-<applied
  * index>.qsnap}. A full snapshot is a file of that name, and an incremental one is a directory. The
- * group's directory is the only state and is listed on each use, so a restart needs no recovery.
- * Other files in it are left alone and reported. Thread-safe.
+ * group's directory is the only state and is listed on each use, so a restart needs no recovery. An
+ * empty file with the suffix {@code .auto} marks a snapshot that nobody has requested. Other files
+ * in it are left alone and reported. Thread-safe.
  */
 public final class SnapshotArchive {
   public static final int DEFAULT_RETAINED = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotArchive.class);
   private static final String SUFFIX = ".qsnap";
+  private static final String AUTOMATIC = ".auto";
 
   private final Path directory;
   private final String groupId;
@@ -91,6 +93,31 @@ public final class SnapshotArchive {
    * snapshot with the same applied index.
    */
   public synchronized Archived add(Path snapshot) throws IOException {
+    Archived added = link(snapshot);
+    deleteAllBut(retained);
+    return added;
+  }
+
+  /**
+   * As {@link #add}, for a snapshot that Raft has written. It replaces the previous such snapshot,
+   * unless that was also added on request.
+   */
+  public synchronized void addAutomatic(Path snapshot) throws IOException {
+    Path added = link(snapshot).path();
+    for (Archived older : list()) {
+      if (Files.exists(markOf(older.path()))) {
+        delete(older.path());
+      }
+    }
+    Files.createFile(markOf(added));
+    deleteAllBut(retained);
+  }
+
+  private static Path markOf(Path snapshot) {
+    return snapshot.resolveSibling(snapshot.getFileName() + AUTOMATIC);
+  }
+
+  private Archived link(Path snapshot) throws IOException {
     DurableFiles.createDirectory(directory);
     Path temporary = directory.resolve("new.tmp");
     DurableFiles.deleteTree(temporary);
@@ -105,13 +132,12 @@ public final class SnapshotArchive {
     }
     delete(target);
     Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-    Archived added = describe(target);
-    deleteAllBut(retained);
-    return added;
+    return describe(target);
   }
 
   /** Renames a snapshot before it deletes the files, so that no partial one is ever listed. */
   private void delete(Path snapshot) throws IOException {
+    Files.deleteIfExists(markOf(snapshot));
     Path temporary = directory.resolve("old.tmp");
     DurableFiles.deleteTree(temporary);
     if (Files.exists(snapshot)) {

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +94,22 @@ public final class DurableFiles {
         }
       }
     };
+  }
+
+  /**
+   * Syncs a file in steps, of which a mapping covers the first bytes.
+   *
+   * @param beforeStep may throw to end the work
+   */
+  public static void syncMapped(Path file, MappedByteBuffer map, int bytes, Runnable beforeStep)
+      throws IOException {
+    try (FileChannel channel = FileChannel.open(file, WRITE)) {
+      for (int at = 0; bytes - at > BYTES_PER_SYNC; at += BYTES_PER_SYNC) {
+        beforeStep.run();
+        map.force(at, BYTES_PER_SYNC);
+      }
+      channel.force(true);
+    }
   }
 
   /** Syncs a directory, which makes its entries durable. */

@@ -142,7 +142,7 @@ public final class StoreLocation implements AutoCloseable {
     }
   }
 
-  public boolean isExternal() {
+  boolean isExternal() {
     return external != null;
   }
 

@@ -100,15 +100,11 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives, Leade
   }
 
   /**
-   * Raft writes no second snapshot at the same index. The archive lacks the first one if an
-   * operator has deleted it, or if it came from the leader.
+   * Marks Raft's newest snapshot as requested. Raft writes no second one at the same index, and the
+   * archive lacks the first one if an operator has deleted it, or if it came from the leader.
    */
   private SnapshotInfo newestSnapshot(String groupId, RaftReplica replica) {
-    long index = replica.status().snapshotIndex();
-    return archives.list(groupId).stream()
-        .filter(snapshot -> snapshot.getIndex() >= index)
-        .findFirst()
-        .orElseGet(() -> archives.add(groupId, replica.snapshotDirectory()));
+    return archives.add(groupId, replica.snapshotDirectory());
   }
 
   private CompletionStage<TruncateLogResponse> truncateLog(TruncateLogRequest request) {

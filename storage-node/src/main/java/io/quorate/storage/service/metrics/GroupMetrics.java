@@ -45,8 +45,8 @@ public final class GroupMetrics implements AutoCloseable {
     gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().upkeep().sizeBytes());
     gauge(
         "quorate_group_unsaved_bytes",
-        "Bytes of applied log entries that are in no snapshot or increment yet. Large values count at about a sixteenth of their size",
-        g -> g.machine().saver().unsaved().bytes());
+        "Bytes of applied log entries that are in no checkpoint yet. Large values count at about a sixteenth of their size",
+        g -> g.machine().checkpoints().unsavedLogBytes());
     gauge(
         "quorate_group_history_hold_seconds",
         "Age of the oldest hold that a job or the archive has on the history. The limit is a day",

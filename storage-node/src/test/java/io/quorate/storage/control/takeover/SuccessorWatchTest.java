@@ -38,6 +38,16 @@ final class SuccessorWatchTest {
     assertThat(watch.mayRun("b")).isTrue();
   }
 
+  @Test
+  void aSilenceThatWasSeenBeforeAnOutageOfTheStoreExpires() {
+    assertThat(mayRunAt(100, "first")).isTrue();
+    assertThat(mayRunAt(140, "first")).isFalse();
+
+    seconds = 1_000;
+
+    assertThat(watch.mayRun("b")).isTrue();
+  }
+
   private boolean mayRunAt(long time, String heartbeat) {
     seconds = time;
     watch.poll(List.of("b"), id -> Optional.of(ByteString.copyFromUtf8(heartbeat)));

@@ -14,20 +14,17 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.state.StateView;
-import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.StoreKeys;
-import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.group.GroupFixture.Answers;
-import io.quorate.storage.data.mvcc.DiskWaits;
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.reads.DiskReads;
+import io.quorate.storage.data.reads.ReadTask;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -119,30 +116,11 @@ final class ColdReadsTest {
   @Test
   void theKeysOfAnEntryArePreloadedButItDoesNotWaitForThat() {
     assertThat(fixture.write(put(0, "a", "5"), put(0, "b", "6"), put(0, "c", "7"))).hasSize(3);
-    assertThat(disk).hasSize(2);
+    assertThat(disk).hasSize(3).allMatch(task -> ((ReadTask) task).tenantId() == 1);
 
     runDisk();
 
     assertThat(values(fixture.read(true, get(0, "b"), get(0, "c")))).containsExactly("6", "7");
-  }
-
-  @Test
-  void theLastReaderMayWaitForTheDiskWhenItClosesTheStore() {
-    StoreHandle handle =
-        new StoreHandle(new InMemoryStores().create(Path.of("s")), Path.of("s"), new UsageCounts());
-    AtomicBoolean wasForbidden = new AtomicBoolean(true);
-    assertThat(handle.acquire()).isTrue();
-    handle.retire(() -> wasForbidden.set(DiskWaits.areForbidden()));
-
-    boolean isForbiddenAgain =
-        DiskWaits.forbid(
-            () -> {
-              handle.release();
-              return DiskWaits.areForbidden();
-            });
-
-    assertThat(wasForbidden).isFalse();
-    assertThat(isForbiddenAgain).isTrue();
   }
 
   private void runDisk() {

@@ -106,7 +106,7 @@ class GroupClusterTest {
     }
   }
 
-  /** Closes the leader's node; without its mark of a clean close it has to replay its log. */
+  /** Closes the leader's node; without its checkpoint it has to replay its log. */
   private static void restartLeader(GroupCluster cluster, boolean cleanly) throws IOException {
     GroupCluster.Node leader = cluster.leader();
     cluster.stop(leader.id);
@@ -114,7 +114,7 @@ class GroupClusterTest {
     if (!cleanly) {
       try (Stream<Path> stores = Files.list(cluster.stores(leader.id))) {
         for (Path store : stores.filter(Files::isDirectory).toList()) {
-          Files.delete(store.resolve("trusted"));
+          Files.delete(store.resolve("checkpoint"));
         }
       }
     }

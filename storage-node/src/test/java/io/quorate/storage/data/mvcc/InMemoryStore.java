@@ -33,19 +33,22 @@ final class InMemoryStore implements MvccStore {
   private final Set<byte[]> evicted = new TreeSet<>(Arrays::compareUnsigned);
 
   private final TreeMap<byte[], List<Version>> rows = new TreeMap<>(Arrays::compareUnsigned);
-  private final Consumer<InMemoryStore> onClose;
+  private final Consumer<Optional<InMemoryStore>> onCheckpoint;
   private Position position = Position.EMPTY;
   private CompactRevisions compact = CompactRevisions.NONE;
   private boolean closed;
+  private volatile boolean isDistrusted;
+  private volatile @Nullable Saved saved;
   private long keptAfter = Long.MAX_VALUE;
 
-  InMemoryStore(Consumer<InMemoryStore> onClose) {
-    this.onClose = onClose;
+  InMemoryStore(Consumer<Optional<InMemoryStore>> onCheckpoint) {
+    this.onCheckpoint = onCheckpoint;
   }
 
-  InMemoryStore(InMemoryStore left, Consumer<InMemoryStore> onClose) {
-    this(onClose);
-    rows.putAll(left.rows);
+  InMemoryStore(InMemoryStore left, Consumer<Optional<InMemoryStore>> onCheckpoint) {
+    this(onCheckpoint);
+    left.rows.forEach((key, versions) -> rows.put(key, new ArrayList<>(versions)));
+    saved = left.saved;
     position = left.position;
     compact = left.compact;
   }
@@ -88,13 +91,6 @@ final class InMemoryStore implements MvccStore {
     return latest(start, end, limit).stream()
         .map(row -> new KeyVersion(row.key(), row.version().withoutValue()))
         .toList();
-  }
-
-  @Override
-  public void forEachLatest(Consumer<RowView> visitor) {
-    RowView view = new RowView();
-    latest(new byte[0], new byte[0], Integer.MAX_VALUE)
-        .forEach(row -> visitor.accept(view.set(row.key(), row.version())));
   }
 
   @Override
@@ -364,14 +360,10 @@ final class InMemoryStore implements MvccStore {
   }
 
   private void requireCached(byte[] key) {
-    if (evicted.contains(key) && DiskWaits.areForbidden()) {
-      throw new NotCachedException(() -> fetch(key));
+    if (evicted.contains(key)) {
+      DiskWaits.begin();
+      evicted.remove(key);
     }
-    fetch(key);
-  }
-
-  private synchronized void fetch(byte[] key) {
-    evicted.remove(key);
   }
 
   @Override
@@ -413,21 +405,53 @@ final class InMemoryStore implements MvccStore {
   }
 
   @Override
+  public Optional<Saved> saved() {
+    return Optional.ofNullable(saved);
+  }
+
+  @Override
+  public Unsaved unsaved() {
+    return new Unsaved(0, 0);
+  }
+
+  @Override
+  public synchronized PendingCheckpoint freeze(byte[] attachment) {
+    Saved content = new Saved(position(), attachment);
+    InMemoryStore copy = new InMemoryStore(this, any -> {});
+    copy.saved = content;
+    return new PendingCheckpoint() {
+      @Override
+      public Position position() {
+        return content.position();
+      }
+
+      @Override
+      public void commit(Runnable beforeStep) {
+        if (!isDistrusted) {
+          saved = content;
+          onCheckpoint.accept(Optional.of(copy));
+        }
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Override
+  public void clean(boolean isDiskLow, Runnable beforeStep) {
+    // This store has no files.
+  }
+
+  @Override
   public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      onClose.accept(this);
-    }
+    closed = true;
   }
 
   @Override
   public void distrust() {
-    // Nothing of this store outlives its process.
-  }
-
-  @Override
-  public synchronized void abandon() {
-    closed = true;
+    isDistrusted = true;
+    onCheckpoint.accept(Optional.empty());
   }
 
   private record CopiedView(Position position, List<Row> rows) implements PinnedView {
@@ -446,7 +470,7 @@ final class InMemoryStore implements MvccStore {
 
   /** Does nothing, since this store has no files. */
   @Override
-  public boolean erase(long revision) {
+  public boolean erase(long revision, Writer writer) {
     return true;
   }
 }

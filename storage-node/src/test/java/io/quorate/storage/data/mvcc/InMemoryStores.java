@@ -9,21 +9,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fake engine: obviously right rather than fast. Directories are names only; what was closed
- * cleanly is remembered by this object, so a test restarts a store by opening it again here, and
+ * The fake engine: obviously right rather than fast. Directories are names only; the last
+ * checkpoint is remembered by this object, so a test restarts a store by opening it again here, and
  * {@link #crash} forgets it.
  */
 public final class InMemoryStores implements MvccStores {
-  private final Map<Path, InMemoryStore> closed = new HashMap<>();
+  private final Map<Path, InMemoryStore> checkpoints = new HashMap<>();
 
   @Override
-  public Optional<MvccStore> rollBack(Path directory) {
-    return Optional.empty();
+  public long earlierFormatBytes(Path directory) {
+    return 0;
   }
 
   @Override
-  public synchronized Optional<MvccStore> openTrusted(Path directory) {
-    @Nullable InMemoryStore left = closed.remove(directory);
+  public synchronized Optional<MvccStore> open(Path directory) {
+    @Nullable InMemoryStore left = checkpoints.get(directory);
     return left == null
         ? Optional.empty()
         : Optional.of(new InMemoryStore(left, store -> remember(directory, store)));
@@ -31,7 +31,7 @@ public final class InMemoryStores implements MvccStores {
 
   @Override
   public synchronized MvccStore create(Path directory) {
-    closed.remove(directory);
+    checkpoints.remove(directory);
     return new InMemoryStore(store -> remember(directory, store));
   }
 
@@ -49,10 +49,10 @@ public final class InMemoryStores implements MvccStores {
 
   /** Forgets what the directory holds, as after a crash or damage. */
   public synchronized void crash(Path directory) {
-    closed.remove(directory);
+    checkpoints.remove(directory);
   }
 
-  private synchronized void remember(Path directory, InMemoryStore store) {
-    closed.put(directory, store);
+  private synchronized void remember(Path directory, Optional<InMemoryStore> checkpoint) {
+    checkpoints.compute(directory, (same, old) -> checkpoint.orElse(null));
   }
 }

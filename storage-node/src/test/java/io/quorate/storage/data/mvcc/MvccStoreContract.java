@@ -15,6 +15,7 @@ import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -578,16 +579,19 @@ public abstract class MvccStoreContract {
   }
 
   @Test
-  void aCleanCloseIsTrusted() {
+  void aStoreOpensAtItsCheckpoint() {
     write.next();
     write.put("a", "1").put("b", "1").publish();
     write.next();
     write.put("a", "2").delete("b").publish();
     Position before = store.position();
     List<String> rows = rows(store.pin());
+    DirectWriter.save(store);
+    write.next();
+    write.put("a", "lost").put("c", "lost").publish();
     store.close();
 
-    use(stores.openTrusted(directory).orElseThrow());
+    use(stores.open(directory).orElseThrow());
     assertThat(store.position()).isEqualTo(before);
     assertThat(rows(store.pin())).isEqualTo(rows);
     assertThat(get("b", 1)).isEqualTo("1@1/1/1");
@@ -599,29 +603,43 @@ public abstract class MvccStoreContract {
   }
 
   @Test
-  void whatIsAbandonedIsNotTrusted() {
+  void aDistrustedStoreLosesItsCheckpoint() {
     write.next();
     write.put("a", "1").publish();
-    store.abandon();
-    assertThatThrownBy(() -> store.position()).isInstanceOf(StoreFailedException.class);
-    store.abandon();
+    DirectWriter.save(store);
+    store.distrust();
     store.close();
-    assertThat(stores.openTrusted(directory)).isEmpty();
+    assertThat(stores.open(directory)).isEmpty();
   }
 
   @Test
-  void nothingIsTrustedTwiceOrWithoutAClose() {
-    assertThat(stores.openTrusted(temporary.resolve("elsewhere"))).isEmpty();
+  void aCheckpointHasWhatWasFrozen() throws IOException {
     write.next();
     write.put("a", "1").publish();
-    assertThat(stores.openTrusted(directory)).isEmpty();
+    try (MvccStore.PendingCheckpoint pending = store.freeze(bytes("usage"))) {
+      write.next();
+      write.put("a", "2").publish();
+      pending.commit(() -> {});
+    }
+    store.close();
+    use(stores.open(directory).orElseThrow());
+    assertThat(rows(store.pin())).containsExactly("a: 1@1/1/1");
+    assertThat(store.saved().orElseThrow().attachment()).isEqualTo(bytes("usage"));
+  }
+
+  @Test
+  void aStoreWithoutACheckpointIsNotOpened() {
+    assertThat(stores.open(temporary.resolve("elsewhere"))).isEmpty();
+    write.next();
+    write.put("a", "1").publish();
+    assertThat(stores.open(directory)).isEmpty();
   }
 
   @Test
   void createForgetsWhatWasThere() {
     write.next();
     write.put("a", "1").publish();
-    store.close();
+    DirectWriter.saveAndClose(store);
     use(stores.create(directory));
     assertThat(store.position()).isEqualTo(Position.EMPTY);
     assertThat(store.latest(bytes("a"))).isNull();
@@ -675,7 +693,6 @@ public abstract class MvccStoreContract {
     assertThatThrownBy(() -> store.pin()).isInstanceOf(StoreFailedException.class);
     view.close();
     store.close();
-    use(stores.openTrusted(directory).orElseThrow());
   }
 
   @Test

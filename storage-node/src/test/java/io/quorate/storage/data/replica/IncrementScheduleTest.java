@@ -2,8 +2,6 @@ package io.quorate.storage.data.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.op.Operation;
-import io.quorate.proto.op.SortedBlock;
 import io.quorate.storage.data.apply.saving.SavedReplica;
 import io.quorate.storage.data.apply.saving.StateSaver;
 import io.quorate.storage.data.command.Command;
@@ -16,23 +14,17 @@ import io.quorate.storage.data.raft.LocalReplica;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.platform.file.SimulatedDisk;
 import io.quorate.storage.platform.memory.MemoryBudget;
-import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class IncrementScheduleTest {
-  private static final int LIMIT = 64_000;
-  private static final int SMALL_VALUE_BYTES = 2_000;
-
   private long nowMs;
   private boolean isDiskFull;
-  private boolean isRestoring;
-  private final IncrementSchedule schedule = new IncrementSchedule(LIMIT, () -> nowMs);
+  private final IncrementSchedule schedule = new IncrementSchedule(() -> nowMs);
   private final Member large = new Member();
   private final Member small = new Member();
 
@@ -69,17 +61,9 @@ final class IncrementScheduleTest {
               () -> false);
     }
 
-    void write(int bytes) {
-      for (int left = bytes; left > 0; left -= SMALL_VALUE_BYTES) {
-        replica.put("key", new byte[Math.min(left, SMALL_VALUE_BYTES)]);
-      }
-    }
-
-    void ingest(Operation.Ingest.Mode mode, String key, int bytes) {
-      byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
-      SortedBlock block = new SortedBlock.Builder(0).add(keyBytes, new byte[bytes], 0).build();
-      replica.apply(new Command.AssignShards(1, 0, 0, 1, true));
-      replica.apply(new Command.Data(new Operation.Ingest(1, 0, 1, mode, 0, block)));
+    void writeAndCompact() {
+      replica.put("key", new byte[10]);
+      replica.apply(new Command.Compact(replica.machine.position().revision()));
     }
 
     boolean isSaved() {
@@ -95,123 +79,41 @@ final class IncrementScheduleTest {
 
   private void tickAfter(long ms) {
     nowMs += ms;
-    schedule.tick(List.of(small.group, large.group), isDiskFull, isRestoring);
+    schedule.tick(List.of(small.group, large.group), isDiskFull);
   }
 
   @Test
-  void theLargestGroupSavesOnceAllTogetherPassTheLimit() {
-    large.write(40_000);
-    small.write(20_000);
-    tickAfter(1);
-    assertThat(large.isSaved()).isFalse();
-
-    small.write(10_000);
-    tickAfter(1);
-
-    assertThat(large.isSaved()).isTrue();
-    assertThat(small.isSaved()).isFalse();
-  }
-
-  @Test
-  void theNewKeysOfARestoreAreSavedWhenItEnds() {
-    isRestoring = true;
-    large.ingest(Operation.Ingest.Mode.IF_ABSENT, "new", 2 * LIMIT);
-    tickAfter(1);
-    tickAfter(IncrementSchedule.IDLE_MS);
-    assertThat(large.isSaved()).isFalse();
-
-    isRestoring = false;
-    tickAfter(1);
-    assertThat(large.isSaved()).isTrue();
-  }
-
-  @Test
-  void newKeysDoNotWaitForEverForAStuckRestore() {
-    isRestoring = true;
-    large.ingest(Operation.Ingest.Mode.IF_ABSENT, "new", 2 * LIMIT);
-    tickAfter(1);
-    tickAfter(IncrementSchedule.MAX_POSTPONED_MS - 1);
-    assertThat(large.isSaved()).isFalse();
-
-    tickAfter(1);
-    assertThat(large.isSaved()).isTrue();
-  }
-
-  @Test
-  void otherWritesAreSavedDuringARestoreToo() {
-    isRestoring = true;
-    large.ingest(Operation.Ingest.Mode.IF_ABSENT, "new", 4 * LIMIT);
-    large.write(2 * LIMIT);
-    tickAfter(1);
-    assertThat(large.isSaved()).isTrue();
-
-    large.ingest(Operation.Ingest.Mode.OVERWRITE, "new", 16 * LIMIT);
-    tickAfter(1);
-    assertThat(large.isSaved()).isTrue();
-  }
-
-  @Test
-  void largeValuesCountAtASixteenthOfTheirSize() {
-    large.replica.put("key", new byte[15 * LIMIT]);
-    tickAfter(1);
-    assertThat(large.isSaved()).isFalse();
-
-    large.replica.put("key", new byte[LIMIT]);
-    tickAfter(1);
-    assertThat(large.isSaved()).isTrue();
-  }
-
-  @Test
-  void anIdleGroupSavesUnlessItsWritesAreVeryFew() {
-    large.write(2_000);
-    small.write(10);
-    tickAfter(1);
-    tickAfter(IncrementSchedule.IDLE_MS - 1);
-    assertThat(large.isSaved()).isFalse();
-
-    tickAfter(1);
-
-    assertThat(large.isSaved()).isTrue();
-    assertThat(small.isSaved()).isFalse();
-  }
-
-  @Test
-  void aCompactionCausesAnIncrementAtMostOnceAMinute() {
-    writeAndCompact();
+  void onlyACompactionCausesAnIncrementAndAtMostOnceAMinute() {
+    large.replica.put("key", new byte[100_000]);
+    small.writeAndCompact();
     tickAfter(1);
     assertThat(small.isSaved()).isTrue();
 
-    writeAndCompact();
-    tickAfter(IncrementSchedule.RETRY_MS - 1);
+    small.writeAndCompact();
+    tickAfter(IncrementSchedule.PAUSE_MS - 1);
     assertThat(small.isSaved()).isFalse();
     tickAfter(1);
     assertThat(small.isSaved()).isTrue();
-  }
-
-  private void writeAndCompact() {
-    small.write(10);
-    small.replica.apply(new Command.Compact(small.replica.machine.position().revision()));
+    assertThat(large.isSaved()).isFalse();
   }
 
   @Test
-  void aGroupPausesAfterAFailureWithoutMakingTheOthersSave() {
-    large.write(2 * LIMIT);
-    large.disk.setFull(true);
-    tickAfter(1);
-    large.disk.setFull(false);
-
-    small.write(10);
-    tickAfter(IncrementSchedule.RETRY_MS - 1);
-    assertThat(large.isSaved()).isFalse();
-    assertThat(small.isSaved()).isFalse();
-
+  void aFailureOfOneGroupIsRetriedAndDoesNotStopTheOthers() {
+    small.writeAndCompact();
+    large.writeAndCompact();
+    small.disk.setFull(true);
     tickAfter(1);
     assertThat(large.isSaved()).isTrue();
+    assertThat(small.isSaved()).isFalse();
+
+    small.disk.setFull(false);
+    tickAfter(IncrementSchedule.PAUSE_MS);
+    assertThat(small.isSaved() || small.requestedSnapshots == 1).isTrue();
   }
 
   @Test
   void nothingIsWrittenWhileTheDiskIsFull() {
-    large.write(2 * LIMIT);
+    large.writeAndCompact();
     small.saver.requireFullSnapshot();
     isDiskFull = true;
     tickAfter(1);
@@ -224,19 +126,12 @@ final class IncrementScheduleTest {
   }
 
   @Test
-  void aFullSnapshotIsRequestedOnceAMinuteAndIncrementsResumeRightAfterIt() throws IOException {
-    large.write(10);
+  void aFullSnapshotIsRequestedOnceAMinute() {
     large.saver.requireFullSnapshot();
     tickAfter(1);
-    tickAfter(IncrementSchedule.RETRY_MS - 1);
+    tickAfter(IncrementSchedule.PAUSE_MS - 1);
     assertThat(large.requestedSnapshots).isEqualTo(1);
     tickAfter(1);
     assertThat(large.requestedSnapshots).isEqualTo(2);
-
-    large.replica.saveSnapshot();
-    large.write(2 * LIMIT);
-    tickAfter(1);
-
-    assertThat(large.isSaved()).isTrue();
   }
 }

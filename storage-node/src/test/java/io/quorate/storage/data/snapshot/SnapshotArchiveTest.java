@@ -59,6 +59,20 @@ final class SnapshotArchiveTest {
   }
 
   @Test
+  void anAutomaticSnapshotReplacesTheLastOneUnlessThatWasRequested() throws IOException {
+    archive().addAutomatic(snapshot("g1", 1));
+    Path requested = snapshot("g1", 2);
+    archive().addAutomatic(requested);
+    archive().add(requested);
+    for (long index = 3; index < 9; index++) {
+      archive().addAutomatic(snapshot("g1", index));
+    }
+
+    assertThat(names(archive().list())).containsExactly("g1-8.qsnap", "g1-2.qsnap");
+    assertThat(DurableFiles.list(group.resolve("archive"))).hasSize(3);
+  }
+
+  @Test
   void theSameStateTwiceIsOneSnapshot() throws IOException {
     SnapshotArchive archive = archive();
     archive.add(snapshot("g1", 7));

@@ -107,7 +107,7 @@ public record AgeRuns(Scale scale) {
       System.out.println(cell("loading %,d keys", otherKeys));
       store.fill("articles/", otherKeys / 2);
       store.fill("users/", otherKeys - otherKeys / 2);
-      CpuMeter.awaitIncrements(QuorateSide.pids(cluster));
+      CpuMeter.awaitCheckpoints(QuorateSide.pids(cluster));
       ApplicationLoads application = new ApplicationLoads(store, scale);
       List<AgeLoad> loads = List.of(application.queue(LARGE_STORE_JOBS), application.firstJob());
       AgeResults results =

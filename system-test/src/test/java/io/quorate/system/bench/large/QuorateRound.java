@@ -19,7 +19,6 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,7 +128,7 @@ public final class QuorateRound {
 
   private void requests(Set<Phase> phases) throws IOException, InterruptedException {
     // What the load has left to be saved is no cost of these requests.
-    CpuMeter.awaitIncrements(QuorateSide.pids(cluster));
+    CpuMeter.awaitCheckpoints(QuorateSide.pids(cluster));
     QuorateSide side = new QuorateSide(cluster);
     RandomRequests requests = new RandomRequests(dataset, confinement, recorder, side::protocol);
     try {
@@ -202,7 +201,8 @@ public final class QuorateRound {
     cluster.killAll();
     awaitEnd(cluster.processes());
     if (quantity == Quantity.REBOOT) {
-      Reboot.simulate(cluster.data());
+      WriteBack.evict(cluster.data());
+      begun = System.nanoTime();
     }
     start(quantity, begun);
   }
@@ -267,7 +267,7 @@ public final class QuorateRound {
 
   private void measureHeaps() throws IOException, InterruptedException {
     // An increment that is being written has buffers, whose size does not depend on the data.
-    CpuMeter.awaitIncrements(QuorateSide.pids(cluster));
+    CpuMeter.awaitCheckpoints(QuorateSide.pids(cluster));
     StringBuilder line = new StringBuilder("    heaps in MB:");
     for (String node : cluster.nodeIds()) {
       long bytes = JvmMemory.of(cluster.node(node).pid()).heapBytes();

@@ -141,7 +141,7 @@ final class BitFlipIT {
   /** After a reboot, the node needs its log, watermarks, snapshots and identity. */
   private static void requireIntactFiles(DevCluster cluster, DamagedNode victim) throws Exception {
     victim.awaitHealthy();
-    victim.reboot();
+    victim.killAndLoseStores();
     victim.startWithoutRepairs();
     victim.awaitWhole();
     victim.awaitHealthy();

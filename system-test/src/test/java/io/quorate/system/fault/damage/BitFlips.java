@@ -2,7 +2,6 @@ package io.quorate.system.fault.damage;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,13 +14,6 @@ import java.util.Random;
 
 /** Flips single bits in the files of a running node, mostly in bytes that are in use. */
 record BitFlips(NodeFiles files, Random random) {
-  /** Where MapDB 3.1 has the number of its records, and the first page of its index. */
-  private static final int LAST_RECID_AT = 32;
-
-  private static final int INDEX_AT = 32_880;
-  private static final int INDEX_ENTRIES = ((1 << 20) - INDEX_AT) / 8;
-  private static final int MAX_RECORD_BYTES = 65_520;
-
   /** The kinds of files, each with the label under which a node counts their damage. */
   enum Target {
     TREE("store"),
@@ -59,7 +51,7 @@ record BitFlips(NodeFiles files, Random random) {
 
   private List<Path> candidates(Target target, String groupId) throws IOException {
     return switch (target) {
-      case TREE -> named(files.store(groupId), "current-");
+      case TREE -> named(files.store(groupId), "tree-");
       case HISTORY -> named(files.store(groupId), "history");
       case SNAPSHOT -> files.savedState(groupId);
       case LOG -> files.segments();
@@ -81,9 +73,6 @@ record BitFlips(NodeFiles files, Random random) {
     if (target == Target.LOG) {
       return random.nextLong(LogSegment.usedBytes(file));
     }
-    if (target == Target.TREE && random.nextInt(10) > 0) {
-      return inTree(file);
-    }
     byte[] content = Files.readAllBytes(file);
     int used = 0;
     for (byte next : content) {
@@ -96,21 +85,6 @@ record BitFlips(NodeFiles files, Random random) {
       }
     }
     return -1;
-  }
-
-  /** A byte of a record that MapDB's index lists, or of its entry in the index. */
-  private long inTree(Path file) throws IOException {
-    try (RandomAccessFile tree = new RandomAccessFile(file.toFile(), "r")) {
-      tree.seek(LAST_RECID_AT);
-      long records = Math.min(INDEX_ENTRIES, tree.readLong() >>> 3);
-      long entryAt = INDEX_AT + 8 * random.nextLong(Math.max(1, records));
-      tree.seek(entryAt);
-      long entry = tree.readLong();
-      long size = entry >>> 48;
-      return size < 6 || size > MAX_RECORD_BYTES || random.nextInt(6) == 0
-          ? entryAt + random.nextInt(8)
-          : (entry & 0xFFFF_FFFF_FFF0L) + random.nextLong(size);
-    }
   }
 
   private String flip(Path file, long at, int bit) throws IOException {

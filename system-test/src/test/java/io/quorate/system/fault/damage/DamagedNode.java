@@ -7,7 +7,7 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.Reboot;
+import io.quorate.system.harness.LostStores;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
@@ -59,9 +59,9 @@ final class DamagedNode {
   }
 
   /** Kills it, so that it must rebuild its stores at its next start. */
-  void reboot() throws IOException, InterruptedException {
+  void killAndLoseStores() throws IOException, InterruptedException {
     kill();
-    Reboot.simulate(files().data());
+    LostStores.simulate(files().data());
   }
 
   void start() throws IOException {

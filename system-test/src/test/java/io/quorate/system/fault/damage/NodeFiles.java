@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** The files of a node, by what they are for. */
 public record NodeFiles(Path data) {
 
-  /** Of a group's store: trees, history, marker. */
+  /** Of a group's store: segments, history and checkpoint. */
   public List<Path> store(String groupId) throws IOException {
     return files(path -> isOf(path, groupId) && relative(path).contains("/store-"));
   }

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Damages files that can be rebuilt from the log or from other replicas: stores, their markers, and
- * snapshots. A stopped node gets one damaged file in each group. It must detect that at its start,
- * by a read or by a scrub, rebuild the replicas, and serve only the right data as their leader.
+ * Damages files that can be rebuilt from the log or from other replicas: stores, their checkpoints,
+ * and snapshots. A stopped node gets one damaged file in each group. It must detect that at its
+ * start, by a read or by a scrub, rebuild the replicas, and serve only the right data as their
+ * leader.
  *
  * <p>{@code -Ddamage.rounds=20} runs the full form (five cases a round for stores, as many for
  * snapshots), {@code -Ddamage.seed=N} replays the choices.
@@ -72,7 +73,7 @@ final class StoreDamageIT {
         cluster.admin().snapshot(group.groupId(), victim.nodeId());
       }
       rows.write(0.2);
-      victim.reboot();
+      victim.killAndLoseStores();
       List<String> done = new ArrayList<>();
       for (AdminApi.Group group : cluster.admin().groups()) {
         done.add(damageOne(victim.files().snapshot(group.groupId())));

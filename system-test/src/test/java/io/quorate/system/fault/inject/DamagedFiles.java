@@ -3,7 +3,7 @@ package io.quorate.system.fault.inject;
 import io.quorate.system.fault.damage.FileDamage;
 import io.quorate.system.fault.damage.NodeFiles;
 import io.quorate.system.harness.AdminApi;
-import io.quorate.system.harness.Reboot;
+import io.quorate.system.harness.LostStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class DamagedFiles implements Fault {
     } else {
       Snapshots.make(context, List.of(victim));
       context.cluster().kill(victim);
-      Reboot.simulate(context.cluster().dataOf(victim));
+      LostStores.simulate(context.cluster().dataOf(victim));
     }
     NodeFiles files = new NodeFiles(context.cluster().dataOf(victim));
     List<String> done = new ArrayList<>();

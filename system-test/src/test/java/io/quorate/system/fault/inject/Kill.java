@@ -1,6 +1,6 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.harness.Reboot;
+import io.quorate.system.harness.LostStores;
 import io.quorate.system.harness.net.Network;
 import io.quorate.system.harness.net.NetworkedCluster;
 import java.util.List;
@@ -40,13 +40,13 @@ final class Kill implements Fault {
     for (String victim : victims) {
       cluster.kill(victim);
     }
-    boolean isReboot = context.random().nextBoolean();
+    boolean losesStores = context.random().nextBoolean();
     for (String victim : victims) {
-      if (isReboot && cluster.nodeIds().contains(victim)) {
-        Reboot.simulate(cluster.dataOf(victim));
+      if (losesStores && cluster.nodeIds().contains(victim)) {
+        LostStores.simulate(cluster.dataOf(victim));
       }
     }
-    return String.join(", ", victims) + (isReboot ? ", as by a reboot" : "");
+    return String.join(", ", victims) + (losesStores ? ", and their stores are lost" : "");
   }
 
   @Override

@@ -95,10 +95,6 @@ final class PlantedBugsIT {
             new FullRestart(),
             by(Detector.TERMS, Plant.VOTE_NOT_SAVED)),
         ScenarioCase.of(
-            "a node is killed after it was stopped cleanly before",
-            new CrashAfterCleanStop(),
-            by(Detector.AGREEMENT, Plant.TRUSTED_AFTER_CRASH)),
-        ScenarioCase.of(
             "one follower differs", new OneFollower(), by(Detector.PRODUCT, Plant.LOCAL_CLOCK)),
         ScenarioCase.of(
             "a node is killed after a snapshot",

@@ -7,7 +7,7 @@ import io.quorate.system.fault.planted.agent.Switch;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.Reboot;
+import io.quorate.system.harness.LostStores;
 import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -136,9 +136,9 @@ final class PlantedCluster implements AutoCloseable {
         });
   }
 
-  /** Starts a process as after a reboot; returns when it has said that it is armed as it was. */
+  /** Starts a process without its stores; returns when it has said that it is armed as it was. */
   void restart(ServerProcess process) throws IOException, InterruptedException {
-    Reboot.simulate(cluster.data().resolve(process.id()));
+    LostStores.simulate(cluster.data().resolve(process.id()));
     process.restart();
     awaitSaid(process);
   }

@@ -7,7 +7,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.Reboot;
+import io.quorate.system.harness.LostStores;
 import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,8 +105,8 @@ final class RecoveryCluster implements AutoCloseable {
     nodeIds.remove(node.id());
   }
 
-  void reboot(ServerProcess killed) throws IOException {
-    Reboot.simulate(processes.data().resolve(killed.id()));
+  void loseStores(ServerProcess killed) throws IOException {
+    LostStores.simulate(processes.data().resolve(killed.id()));
   }
 
   void killAll() throws InterruptedException {

@@ -84,7 +84,7 @@ final class RecoveryFaults {
     Pending job = startJob();
     node.kill();
     if (random.nextBoolean()) {
-      cluster().reboot(node);
+      cluster().loseStores(node);
     }
     node.restart();
     job.finish();

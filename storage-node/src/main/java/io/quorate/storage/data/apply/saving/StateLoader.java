@@ -1,6 +1,5 @@
 package io.quorate.storage.data.apply.saving;
 
-import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.raft.StateMachine;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
@@ -13,12 +12,26 @@ import org.slf4j.LoggerFactory;
  * Loads a replica's state from snapshots and increments, and checks whether a snapshot can be
  * loaded. The {@link StateSaver} writes nothing during a load.
  */
-public record StateLoader(
-    String groupId, StoreOwner owner, StoreOpener opener, SnapshotFiles files, StateSaver saver) {
+public final class StateLoader {
   private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
 
-  /** Stands for the entries that a killed process had not saved, so that an increment follows. */
-  private static final long ASSUMED_BACKLOG_BYTES = 4 << 20;
+  private final String groupId;
+  private final StoreOwner owner;
+  private final StoreOpener opener;
+  private final SnapshotFiles files;
+  private final StateSaver saver;
+
+  /** Whether only the snapshot can confirm the store, since the log no longer has its entry. */
+  private volatile boolean mustMatchSnapshot;
+
+  public StateLoader(
+      String groupId, StoreOwner owner, StoreOpener opener, SnapshotFiles files, StateSaver saver) {
+    this.groupId = groupId;
+    this.owner = owner;
+    this.opener = opener;
+    this.files = files;
+    this.saver = saver;
+  }
 
   /**
    * Loads the saved state into an empty store, as far as the log reaches. A replica must not get
@@ -27,9 +40,7 @@ public record StateLoader(
   public void recover(StateMachine.LogEntries log) {
     saver.exclusively(
         () -> {
-          if (owner.handle().mayBeAheadOfLog()) {
-            checkRolledBack(owner.handle(), log);
-          }
+          compareWith(log);
           long appliedIndex = owner.handle().store().position().appliedIndex();
           if (appliedIndex > 0) {
             saver.increments().truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
@@ -42,17 +53,15 @@ public record StateLoader(
         });
   }
 
-  /** A replica applies an entry that the others have stored before its own log has it. */
-  private void checkRolledBack(StoreHandle handle, StateMachine.LogEntries log) {
-    Position position = handle.store().position();
-    if (position.appliedIndex() > 0 && !log.has(position.appliedIndex(), position.appliedTerm())) {
+  /** A log can have lost its end, or have been restored without the store. */
+  private void compareWith(StateMachine.LogEntries log) {
+    Position position = owner.handle().store().position();
+    long index = position.appliedIndex();
+    if (index > 0 && index < log.firstIndex()) {
+      mustMatchSnapshot = true;
+    } else if (index > 0 && !log.has(index, position.appliedTerm())) {
       LOG.info("group {}: the log lacks the store's last entry, so the store is rebuilt", groupId);
       owner.replaceBy(opener.empty());
-      return;
-    }
-    handle.confirmByLog();
-    if (position.revision() > saver.increments().position().revision()) {
-      saver.unsaved().add(ASSUMED_BACKLOG_BYTES, 0);
     }
   }
 
@@ -71,10 +80,13 @@ public record StateLoader(
 
   /** Replaces the store by a snapshot that is newer; on the apply thread. */
   public void load(Path directory, long appliedIndex) {
-    long snapshotIndex = files.position(directory).appliedIndex();
+    Position position = files.position(directory);
+    long snapshotIndex = position.appliedIndex();
+    boolean isForeign = mustMatchSnapshot && !position.equals(owner.handle().store().position());
+    mustMatchSnapshot = false;
     saver.exclusively(
         () -> {
-          if (snapshotIndex > appliedIndex) {
+          if (snapshotIndex > appliedIndex || isForeign) {
             try (SnapshotFiles.Contents contents = files.open(directory)) {
               owner.replaceBy(opener.load(contents));
             }

@@ -2,7 +2,6 @@ package io.quorate.storage.data.apply.saving;
 
 import io.quorate.storage.data.apply.saving.SavedRows.IncompleteChangesException;
 import io.quorate.storage.data.apply.saving.SnapshotFiles.Increments;
-import io.quorate.storage.data.apply.saving.UnsavedLog.LogBytes;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
@@ -27,10 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Saves a replica's state in snapshots and increments, from which {@link StateLoader} loads it.
  *
- * <p>An increment has the versions since the previous one. The replica writes one often, so that
- * little of the log must be replayed after a crash. Raft's snapshots truncate the log, and stay
- * rare, so that a follower that was away can catch up from the log. Such a snapshot is one more
- * increment and hard links, unless a full one is due.
+ * <p>They are the copy that followers get, and that replaces a lost or damaged store. An increment
+ * has the versions since the previous one. A snapshot of Raft is one more increment and hard links,
+ * unless a full one is due.
  *
  * <pre>
  * log index    100    140    170    210    260
@@ -38,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Raft has     100                  210            the snapshot at 210 links the first four files
  * </pre>
  *
- * After a crash at index 275, the replica merges all five files and applies 15 entries.
+ * A replica that has lost its store at index 275 merges all five files and applies 15 entries.
  *
  * <p>The store keeps the history since the last increment. If it could not, the checksum reveals
  * the gap, and the next snapshot is a full one. Thread-safe.
@@ -52,7 +50,7 @@ public final class StateSaver {
   private final Increments increments;
   private final SnapshotErasure erasure;
   private final Executor background;
-  private final UnsavedLog unsaved = new UnsavedLog();
+  private final CheckpointWriter checkpoints;
 
   /** Held while the saved state changes, and while the store is replaced. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -73,7 +71,13 @@ public final class StateSaver {
   private volatile boolean needsFull;
   private volatile BooleanSupplier isDiskExhausted = () -> false;
 
-  public StateSaver(String groupId, StoreOwner owner, SnapshotFiles files, Executor background) {
+  public StateSaver(
+      String groupId,
+      StoreOwner owner,
+      SnapshotFiles files,
+      CheckpointWriter checkpoints,
+      Executor background) {
+    this.checkpoints = checkpoints;
     this.groupId = groupId;
     this.owner = owner;
     this.files = files;
@@ -89,10 +93,6 @@ public final class StateSaver {
 
   public SnapshotErasure erasure() {
     return erasure;
-  }
-
-  public UnsavedLog unsaved() {
-    return unsaved;
   }
 
   /** The position of the newest increment or snapshot. */
@@ -112,7 +112,6 @@ public final class StateSaver {
 
   /** Records that the store was replaced by a snapshot, so that all of it is saved. */
   void snapshotLoaded() {
-    unsaved.savedUpTo(unsaved.mark());
     needsFull = false;
   }
 
@@ -150,7 +149,7 @@ public final class StateSaver {
     PendingSnapshot snapshot;
     try {
       handle.store().keepChangesAfter(increments.position().revision());
-      snapshot = new PendingSnapshot(handle, handle.pin(), unsaved.mark());
+      snapshot = new PendingSnapshot(handle, handle.pin(), handle.store().position());
     } catch (Throwable e) {
       pendingSnapshots.decrementAndGet();
       handle.release();
@@ -164,7 +163,7 @@ public final class StateSaver {
     }
   }
 
-  private record PendingSnapshot(StoreHandle handle, PinnedView view, LogBytes appliedBytes) {}
+  private record PendingSnapshot(StoreHandle handle, PinnedView view, Position position) {}
 
   private void release(PendingSnapshot snapshot) {
     try {
@@ -180,7 +179,6 @@ public final class StateSaver {
       lock.lock();
       try {
         write(snapshot, directory);
-        unsaved.savedUpTo(snapshot.appliedBytes());
       } finally {
         // Also after a failure: a replica that needs a full snapshot must not hoard its history.
         keepChanges(snapshot.handle().store());
@@ -193,12 +191,14 @@ public final class StateSaver {
       done.failed(e);
       return;
     }
+    // The log is about to be truncated, and a store that is behind it would have to be rebuilt.
+    checkpoints.catchUpWith(snapshot.position());
     done.succeeded();
   }
 
   private void write(PendingSnapshot snapshot, Path directory) {
     MvccStore store = snapshot.handle().store();
-    Position position = snapshot.view().position();
+    Position position = snapshot.position();
     boolean isIncremental =
         !needsFull
             && increments.position().appliedIndex() <= position.appliedIndex()
@@ -294,7 +294,6 @@ public final class StateSaver {
     // The order matters: what the store has dropped is compacted in this position, and a snapshot
     // that is not pending yet will pin this position or a later one.
     keepChanges(store);
-    LogBytes bytes = unsaved.mark();
     Position position = store.position();
     if (pendingSnapshots.get() > 0) {
       return;
@@ -305,7 +304,6 @@ public final class StateSaver {
       stopKeepingChanges();
       throw e;
     }
-    unsaved.savedUpTo(bytes);
     keepChanges(store);
   }
 

@@ -20,7 +20,7 @@ public record StoreDirectories(Path parent) {
   /** The existing store directories, newest first. */
   List<Path> newestFirst() {
     try {
-      Files.createDirectories(parent);
+      DurableFiles.createDirectory(parent);
       return DurableFiles.list(parent).stream()
           .filter(path -> NAME.matcher(path.getFileName().toString()).matches())
           .sorted(Comparator.comparingLong(StoreDirectories::number).reversed())
@@ -34,6 +34,11 @@ public record StoreDirectories(Path parent) {
   Path next() {
     List<Path> existing = newestFirst();
     return parent.resolve(PREFIX + (existing.isEmpty() ? 1 : number(existing.get(0)) + 1));
+  }
+
+  /** The file in which releases up to 0.7.0 kept the tenants' usage. */
+  Path earlierUsageFile() {
+    return parent.resolve("usage");
   }
 
   static void create(Path directory) {

@@ -1,84 +1,117 @@
 package io.quorate.storage.data.apply.saving;
 
-import io.quorate.storage.data.apply.state.RowTotals;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
-import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens, loads and removes the stores of one replica. Methods block. */
-public record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile usageFile) {
-
+/**
+ * Opens, loads and removes the stores of one replica. A store of an earlier format is not read: the
+ * replica builds a new one from its snapshot and log, and the old one stays until that has a
+ * checkpoint. Methods block. Thread-safe.
+ */
+public final class StoreOpener {
   private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
 
+  private final MvccStores stores;
+  private final StoreDirectories directories;
+  private final ToLongFunction<Path> usableBytes;
+  private volatile @Nullable Path earlierFormat;
+
+  public StoreOpener(MvccStores stores, StoreDirectories directories) {
+    this(stores, directories, directory -> directory.toFile().getUsableSpace());
+  }
+
+  StoreOpener(MvccStores stores, StoreDirectories directories, ToLongFunction<Path> usableBytes) {
+    this.stores = stores;
+    this.directories = directories;
+    this.usableBytes = usableBytes;
+  }
+
   /**
-   * Opens the newest store if it was closed cleanly or can be rolled back, else an empty one.
-   * Removes all others: a store that a snapshot replaced is useless, even when it was closed
-   * cleanly.
+   * Opens the newest store at its checkpoint, or else an empty one. Removes all others: a store
+   * that a snapshot replaced is useless, even if it has a checkpoint.
+   *
+   * @throws StoreFailedException if the disk has no space beside a store of an earlier format
    */
   public StoreHandle open() {
     List<Path> existing = directories.newestFirst();
-    Optional<StoreHandle> trusted = existing.stream().findFirst().flatMap(this::reopen);
+    Optional<StoreHandle> saved = existing.stream().findFirst().flatMap(this::reopen);
     // Never reuse an old store's name: its last reader deletes the files under that name.
     Path fresh = directories.next();
+    Optional<Path> kept =
+        saved
+            .map(StoreHandle::directory)
+            .or(() -> existing.stream().filter(this::isOfEarlierFormat).findFirst());
     existing.stream()
-        .filter(path -> trusted.isEmpty() || !path.equals(trusted.get().directory()))
+        .filter(path -> !kept.equals(Optional.of(path)))
         .forEach(StoreDirectories::delete);
-    return trusted.orElseGet(() -> create(fresh));
+    if (saved.isPresent()) {
+      long index = saved.get().store().position().appliedIndex();
+      LOG.info("store opened at its checkpoint directory={} index={}", kept.orElseThrow(), index);
+      return saved.get();
+    }
+    kept.ifPresent(this::beginMigration);
+    return create(fresh);
   }
 
   private Optional<StoreHandle> reopen(Path directory) {
     return stores
-        .openTrusted(directory)
-        .map(store -> trusted(store, directory))
-        .or(() -> stores.rollBack(directory).flatMap(store -> verified(store, directory)));
+        .open(directory)
+        .map(store -> new StoreHandle(store, directory, savedUsage(store)));
   }
 
-  /** Reads all keys, since a disk that failed in between may have lost some writes. */
-  private static Optional<StoreHandle> verified(MvccStore store, Path directory) {
-    try {
-      RowTotals totals = RowTotals.of(store);
-      Optional<String> mismatch = totals.mismatch(store.position());
-      if (mismatch.isPresent()) {
-        throw new StoreDamagedException("the store has " + mismatch.get());
-      }
-      LOG.info(
-          "{}: rolled back to index {}, and verified all keys",
-          directory,
-          store.position().appliedIndex());
-      return Optional.of(StoreHandle.rolledBack(store, directory, totals.usage()));
-    } catch (StoreDamagedException | StoreFailedException e) {
-      LOG.warn("{}: was rolled back, but is damaged", directory, e);
-      store.abandon();
-      return Optional.empty();
+  private static UsageCounts savedUsage(MvccStore store) {
+    return UsageCounts.of(SavedUsage.parse(store.saved().orElseThrow().attachment()));
+  }
+
+  private boolean isOfEarlierFormat(Path directory) {
+    return stores.earlierFormatBytes(directory) > 0;
+  }
+
+  private void beginMigration(Path old) {
+    long bytes = stores.earlierFormatBytes(old);
+    long needed = bytes + bytes / 4;
+    long usable = usableBytes.applyAsLong(old);
+    if (usable < needed) {
+      String message =
+          String.format(
+              Locale.ROOT,
+              "converting the store in %s needs %,d free bytes, and its disk has %,d; free some"
+                  + " space, or delete that directory, which the snapshot and the log replace",
+              old,
+              needed,
+              usable);
+      throw new StoreFailedException(message, new IOException(message));
+    }
+    LOG.info("converting a store of an earlier format directory={} bytes={}", old, bytes);
+    earlierFormat = old;
+  }
+
+  /** Ends a migration, once the new store has a checkpoint. */
+  void deleteEarlierFormat() {
+    Path old = earlierFormat;
+    if (old != null) {
+      earlierFormat = null;
+      delete(directories.earlierUsageFile());
+      delete(old);
     }
   }
 
   /** Makes an empty store in a directory of its own. */
   StoreHandle empty() {
     return create(directories.next());
-  }
-
-  private StoreHandle trusted(MvccStore store, Path directory) {
-    try {
-      UsageCounts usage =
-          usageFile
-              .read(store.position())
-              .map(UsageCounts::of)
-              .orElseGet(() -> RowTotals.of(store).usage());
-      return new StoreHandle(store, directory, usage);
-    } catch (StoreFailedException e) {
-      store.abandon();
-      throw e;
-    }
   }
 
   private StoreHandle create(Path directory) {
@@ -102,15 +135,18 @@ public record StoreOpener(MvccStores stores, StoreDirectories directories, Usage
     }
   }
 
-  /** Closes a store cleanly, so that the next start can reopen it. */
+  /** Closes a store. After an unfinished migration, the earlier release finds its own again. */
   public void close(StoreHandle handle) {
-    usageFile.write(handle.store().position(), handle.usage().byTenant());
-    handle.store().close();
+    if (earlierFormat == null) {
+      handle.store().close();
+    } else {
+      discard(handle);
+    }
   }
 
   /** Closes a store that another one replaced, and removes its files. */
   public void discard(StoreHandle replaced) {
-    replaced.store().abandon();
+    replaced.store().close();
     delete(replaced.directory());
   }
 

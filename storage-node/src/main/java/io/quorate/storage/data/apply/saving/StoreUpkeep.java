@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * Measures, checks and defragments the store of a {@link GroupStateMachine}. A store that turns out
  * to have failed stops the replica. Thread-safe.
  */
-public record StoreUpkeep(String groupId, StoreOwner owner, Executor background) {
+public record StoreUpkeep(
+    String groupId, StoreOwner owner, CheckpointWriter checkpoints, Executor background) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
 
   /** The highest compact revision of the group or of one of its tenants; 0 when it is not open. */
@@ -54,9 +55,7 @@ public record StoreUpkeep(String groupId, StoreOwner owner, Executor background)
             StoreScrub.run(
                 handle,
                 bytes -> {
-                  if (owner.isClosed() || owner.handle() != handle) {
-                    throw new CancellationException("the store was closed");
-                  }
+                  owner.requireInUse(handle);
                   pace.accept(bytes);
                 }));
   }
@@ -68,6 +67,23 @@ public record StoreUpkeep(String groupId, StoreOwner owner, Executor background)
     }
     try {
       use.accept(handle);
+    } catch (StoreFailedException e) {
+      owner.fail(e);
+    } finally {
+      handle.release();
+    }
+  }
+
+  /** As {@link MvccStore#clean}, on the caller's thread. Closing the store ends the work. */
+  public void clean(boolean isDiskLow) throws IOException {
+    StoreHandle handle = owner.handle();
+    if (owner.hasFailed() || !handle.acquire()) {
+      return;
+    }
+    try {
+      handle.store().clean(isDiskLow, () -> owner.requireInUse(handle));
+    } catch (CancellationException e) {
+      LOG.debug("group {}: the store is closed, so it is not cleaned", groupId, e);
     } catch (StoreFailedException e) {
       owner.fail(e);
     } finally {
@@ -94,6 +110,6 @@ public record StoreUpkeep(String groupId, StoreOwner owner, Executor background)
     // The handle is not acquired, so that closing the store cancels the work instead of awaiting
     // it.
     StoreHandle handle = owner.handle();
-    return handle.store().erase(revision) && owner.handle() == handle;
+    return handle.store().erase(revision, checkpoints) && owner.handle() == handle;
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.storage.data.apply.state.RowTotals;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
-import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import java.util.Arrays;
@@ -20,7 +19,6 @@ final class VerifyingRows implements Iterator<Row> {
   private final Position position;
   private final Iterator<Row> rows;
   private final RowTotals totals = new RowTotals();
-  private final RowView view = new RowView();
 
   private byte[] lastKey = new byte[0];
 
@@ -54,7 +52,7 @@ final class VerifyingRows implements Iterator<Row> {
     boolean isCounted = Arrays.equals(lastKey, row.key());
     lastKey = row.key();
     if (!isCounted && !newest.isDeleted()) {
-      totals.accept(view.set(row.key(), newest));
+      totals.add(row.key(), newest);
     }
     return row;
   }

@@ -1,17 +1,15 @@
 package io.quorate.storage.data.apply.state;
 
-import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
-import io.quorate.storage.data.mvcc.RowView;
+import io.quorate.storage.data.mvcc.Version;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The checksum and the tenants' usage of a state, summed from its live rows. Adjacent rows of one
  * shard update the usage only once. Not thread-safe.
  */
-public final class RowTotals implements Consumer<RowView> {
+public final class RowTotals {
   private final StateChecksum hash = new StateChecksum();
   private final UsageCounts usage = new UsageCounts();
   private long checksum;
@@ -21,22 +19,14 @@ public final class RowTotals implements Consumer<RowView> {
   private long runRows;
   private long runBytes;
 
-  /** Reads all keys of a store that nothing writes to. */
-  public static RowTotals of(MvccStore store) {
-    RowTotals totals = new RowTotals();
-    store.forEachLatest(totals);
-    return totals;
-  }
-
-  @Override
-  public void accept(RowView row) {
-    if (!continuesRun(row.key)) {
+  public void add(byte[] key, Version version) {
+    if (!continuesRun(key)) {
       endRun();
-      System.arraycopy(row.key, 0, runPrefix, 0, StoreKeys.PREFIX_BYTES);
+      System.arraycopy(key, 0, runPrefix, 0, StoreKeys.PREFIX_BYTES);
     }
     runRows++;
-    runBytes += UsageCounts.bytes(row.keyLength, row.valueLength);
-    checksum += hash.ofKey(row);
+    runBytes += UsageCounts.bytes(key.length, version.value().length);
+    checksum += hash.ofKey(key, version);
   }
 
   private boolean continuesRun(byte[] storeKey) {

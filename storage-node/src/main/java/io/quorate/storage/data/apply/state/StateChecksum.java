@@ -3,7 +3,6 @@ package io.quorate.storage.data.apply.state;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.storage.data.mvcc.Position;
-import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.Version;
 
 /**
@@ -31,13 +30,6 @@ public final class StateChecksum {
         version.leaseId());
     addOptional(version.originRevision(), version.stamp().timeMs(), version.stamp().authorId());
     return finish(XxHash64.hash(version.value()), storeKey, storeKey.length);
-  }
-
-  long ofKey(RowView row) {
-    begin(row.modRevision, row.createRevision, row.version, row.expiresAtMs, row.leaseId);
-    addOptional(row.originRevision, row.timeMs, row.authorId);
-    return finish(
-        XxHash64.hash(row.value, row.valueOffset, row.valueLength), row.key, row.keyLength);
   }
 
   private void begin(

@@ -1,6 +1,5 @@
 package io.quorate.storage.data.apply.state;
 
-import io.quorate.storage.data.mvcc.DiskWaits;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -17,7 +16,6 @@ public final class StoreHandle {
   private final UsageCounts usage;
   private final AuthorNames authors;
   private final DeletedValues deleted = new DeletedValues();
-  private volatile boolean mayBeAheadOfLog;
   // One reference for the state machine until it retires the store, one per reader; 0 is final.
   private final AtomicInteger users = new AtomicInteger(1);
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -28,25 +26,6 @@ public final class StoreHandle {
     this.directory = directory;
     this.usage = usage;
     this.authors = new AuthorNames(store);
-  }
-
-  public static StoreHandle rolledBack(MvccStore store, Path directory, UsageCounts usage) {
-    StoreHandle handle = new StoreHandle(store, directory, usage);
-    handle.mayBeAheadOfLog = true;
-    return handle;
-  }
-
-  /** Whether the store must still be compared with the log, as after a kill. */
-  public boolean mayBeAheadOfLog() {
-    return mayBeAheadOfLog;
-  }
-
-  public void requireLogCheck() {
-    mayBeAheadOfLog = true;
-  }
-
-  public void confirmByLog() {
-    mayBeAheadOfLog = false;
   }
 
   public MvccStore store() {
@@ -82,7 +61,7 @@ public final class StoreHandle {
   public void release() {
     if (users.decrementAndGet() == 0) {
       try {
-        DiskWaits.allow(whenUnused);
+        whenUnused.run();
       } finally {
         closed.countDown();
       }

@@ -1,6 +1,5 @@
 package io.quorate.storage.data.apply.state;
 
-import io.quorate.storage.data.apply.saving.UsageFile;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Collections;
 import java.util.Map;
@@ -15,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Quotas need exact figures at any time, but persisting them with each entry would cost another
  * key per write. They derive from the live keys, which the checksum already covers. So they are
  * kept in memory, outside the replicated state: they are counted while a snapshot is loaded, and
- * saved in a {@link UsageFile} at a clean shutdown. A replica with neither scans its keys. The
- * result is the same on all replicas.
+ * saved in a checkpoint at a clean shutdown. A replica with neither scans its keys. The result is
+ * the same on all replicas.
  *
  * <p>The apply thread updates the counts; any thread may read them, and sees applied changes even
  * before they are published.

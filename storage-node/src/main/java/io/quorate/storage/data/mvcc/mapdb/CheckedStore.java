@@ -2,25 +2,25 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.StampedLock;
 import java.util.zip.CRC32C;
 import kotlin.collections.LongIterator;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.DBException;
 import org.mapdb.DataIO;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
 import org.mapdb.StoreBinary;
 import org.mapdb.StoreBinaryGetLong;
-import org.mapdb.StoreDirect;
 
 /**
- * A MapDB store whose records end with a checksum: the CRC32C of the record, XOR its id. A damaged
- * record, or a damaged pointer that leads to another record, fails with a {@link
- * StoreDamagedException}.
+ * MapDB's view of a {@link RecordStore}, whose records end with a checksum: the CRC32C of the
+ * record, XOR its id. A damaged record, or a damaged pointer that leads to another record, fails
+ * with a {@link StoreDamagedException}.
  *
  * <p>A record is copied into a reused buffer, and is checked and parsed there. A check in the
  * mapped file would miss a bit that flips just after it, and an unreadable page would end the JVM
@@ -39,25 +39,19 @@ final class CheckedStore implements StoreBinary {
   static final long MERGED = -2;
 
   /**
-   * Locked for writing during each merge of two nodes. A merge frees a node, and MapDB reuses its
-   * id at once. So the id of a node is valid only as long as the stamp under which it was found.
-   * Readers use optimistic stamps, and after a merge repeat one descent under the read lock.
+   * Locked for writing while the bound between two nodes moves or goes. A merge frees a node, and
+   * its id is reused at once. So the id of a node is valid only as long as the stamp under which it
+   * was found. Readers use optimistic stamps, and after a merge repeat one descent under the read
+   * lock.
    */
   final StampedLock merges = new StampedLock();
 
-  private final StoreDirect store;
-  private final FreeLists freeLists;
+  final RecordStore records;
   private final RecordBuffer writerBuffer = new RecordBuffer();
   private final WriterCache cache = new WriterCache();
 
-  CheckedStore(StoreDirect store, TreeVolume volume) {
-    this.freeLists = new FreeLists(store, volume);
-    this.store = store;
-  }
-
-  /** The store beneath, for a reader that calls {@link #check} on its own copy of a record. */
-  StoreDirect unchecked() {
-    return store;
+  CheckedStore(RecordStore records) {
+    this.records = records;
   }
 
   /** Compares the CRC of a record's content with the checksum at the record's end. */
@@ -71,17 +65,42 @@ final class CheckedStore implements StoreBinary {
     return (int) content.getValue() ^ Long.hashCode(recid);
   }
 
-  /** MapDB has found a damaged entry in its index or in its lists of free space. */
-  static StoreDamagedException damaged(long recid, RuntimeException cause) {
-    return new StoreDamagedException("record " + recid + " of the tree can't be located", cause);
+  private static StoreDamagedException absent(long recid) {
+    return new StoreDamagedException("record " + recid + " of the tree is missing");
   }
 
+  /** MapDB reserves some ids with null records, which are empty. */
   @Override
   public <R> @Nullable R get(long recid, Serializer<R> serializer) {
+    RecordBuffer buffer = READER_BUFFER.get();
     try {
-      return store.get(recid, new Checked<>(recid, serializer));
-    } catch (DBException | IndexOutOfBoundsException e) {
-      throw damaged(recid, e);
+      long size = records.read(recid, buffer);
+      return size == 0
+          ? null
+          : serializer.deserialize(buffer.checked(recid, size), (int) size - CHECKSUM_BYTES);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Reads a record in place, with a serializer that calls {@link #check} on its own copy.
+   *
+   * @return null also if the record was freed
+   */
+  <R> @Nullable R getUnchecked(long recid, Serializer<R> serializer) {
+    AtomicReference<@Nullable R> result = new AtomicReference<>();
+    try {
+      var unused =
+          records.read(
+              recid,
+              (input, size) -> {
+                result.setPlain(serializer.deserialize(input, size));
+                return size;
+              });
+      return result.getPlain();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -99,19 +118,12 @@ final class CheckedStore implements StoreBinary {
   long getNode(long recid, StoreBinaryGetLong reader, long stamp) {
     RecordBuffer buffer = READER_BUFFER.get();
     try {
-      long size = store.getBinaryLong(recid, buffer);
+      long size = records.read(recid, buffer);
       return merges.validate(stamp)
           ? reader.get(buffer.checked(recid, size), (int) size - CHECKSUM_BYTES)
           : MERGED;
-    } catch (DBException.GetVoid freed) {
-      if (merges.validate(stamp)) {
-        throw damaged(recid, freed);
-      }
-      return MERGED;
-    } catch (DBException | IndexOutOfBoundsException e) {
-      throw damaged(recid, e);
     } catch (IOException e) {
-      throw new DBException.SerializationError(e);
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -124,32 +136,30 @@ final class CheckedStore implements StoreBinary {
     try {
       return reader.get(cached, cached.buf.capacity());
     } catch (IOException e) {
-      throw new DBException.SerializationError(e);
+      throw new UncheckedIOException(e);
     }
   }
 
   private long read(long recid, StoreBinaryGetLong reader, RecordBuffer buffer) {
     try {
-      long size = store.getBinaryLong(recid, buffer);
+      long size = records.read(recid, buffer);
       DataInput2 record = buffer.checked(recid, size);
       int length = (int) size - CHECKSUM_BYTES;
       if (buffer == writerBuffer) {
         cache.offer(recid, buffer.copy.buf.array(), length);
       }
       return reader.get(record, length);
-    } catch (DBException | IndexOutOfBoundsException e) {
-      throw damaged(recid, e);
     } catch (IOException e) {
-      throw new DBException.SerializationError(e);
+      throw new UncheckedIOException(e);
     }
   }
 
   @Override
   public long preallocate() {
     try {
-      return store.preallocate();
-    } catch (DBException.DataCorruption | DBException.VolumeEOF | IndexOutOfBoundsException e) {
-      throw new StoreDamagedException("the tree's list of free records is damaged", e);
+      return records.allocate();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -163,123 +173,95 @@ final class CheckedStore implements StoreBinary {
   @Override
   public <R> void update(long recid, @Nullable R record, Serializer<R> serializer) {
     cache.remove(recid);
+    DataOutput2 out = new DataOutput2();
     try {
-      store.update(recid, record, new Checked<>(recid, serializer, freeLists));
-    } catch (DBException.DataCorruption | DBException.VolumeEOF | DBException.GetVoid e) {
-      throw damaged(recid, e);
+      if (record != null) {
+        serializer.serialize(out, record);
+        addChecksum(recid, out);
+      }
+      records.write(recid, out.buf, out.pos);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
-  @Override
-  public <R> boolean compareAndSwap(
-      long recid, @Nullable R expected, @Nullable R next, Serializer<R> serializer) {
-    cache.remove(recid);
-    return store.compareAndSwap(recid, expected, next, new Checked<>(recid, serializer));
+  private static void addChecksum(long recid, DataOutput2 out) {
+    if (out.buf.length - out.pos < CHECKSUM_BYTES) {
+      out.buf = Arrays.copyOf(out.buf, out.pos + CHECKSUM_BYTES);
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(out.buf, 0, out.pos);
+    DataIO.putInt(out.buf, out.pos, checksum(recid, crc));
+    out.pos += CHECKSUM_BYTES;
   }
 
   @Override
   public <R> void delete(long recid, Serializer<R> serializer) {
     cache.remove(recid);
-    try {
-      freeLists.beforeDelete(recid);
-      store.delete(recid, serializer);
-    } catch (DBException.DataCorruption | DBException.VolumeEOF | DBException.GetVoid e) {
-      throw damaged(recid, e);
-    }
+    records.delete(recid);
   }
 
   @Override
   public void commit() {
-    store.commit();
-  }
-
-  @Override
-  public void compact() {
-    throw new UnsupportedOperationException("a tree is compacted by copying it");
-  }
-
-  @Override
-  public void verify() {
-    throw new UnsupportedOperationException("a tree is verified by reading it");
-  }
-
-  @Override
-  public void close() {
-    store.close();
-  }
-
-  @Override
-  public boolean isClosed() {
-    return store.isClosed();
-  }
-
-  @Override
-  public boolean isReadOnly() {
-    return store.isReadOnly();
+    // MapDB commits its empty catalog. Only a checkpoint makes records durable.
   }
 
   @Override
   public boolean isThreadSafe() {
-    return store.isThreadSafe();
+    return true;
   }
 
   @Override
-  public void checkThreadSafe() {
-    store.checkThreadSafe();
+  public void checkThreadSafe() {}
+
+  @Override
+  public boolean isClosed() {
+    return false;
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return false;
+  }
+
+  @Override
+  public <R> boolean compareAndSwap(
+      long recid, @Nullable R expected, @Nullable R next, Serializer<R> serializer) {
+    throw unused();
+  }
+
+  @Override
+  public void compact() {
+    throw unused();
+  }
+
+  @Override
+  public void verify() {
+    throw unused();
+  }
+
+  @Override
+  public void close() {
+    throw unused();
   }
 
   @Override
   public boolean fileLoad() {
-    return store.fileLoad();
+    throw unused();
   }
 
   @Override
   public LongIterator getAllRecids() {
-    return store.getAllRecids();
+    throw unused();
   }
 
   @Override
   public Iterable<String> getAllFiles() {
-    return store.getAllFiles();
+    throw unused();
   }
 
-  /**
-   * Adds the checksum to what another serializer writes, and checks it before that one reads.
-   *
-   * @param freeLists of an update, which learn the new size just before MapDB writes
-   */
-  private record Checked<R>(long recid, Serializer<R> content, @Nullable FreeLists freeLists)
-      implements Serializer<R> {
-    Checked(long recid, Serializer<R> content) {
-      this(recid, content, null);
-    }
-
-    @Override
-    public void serialize(DataOutput2 out, R record) throws IOException {
-      content.serialize(out, record);
-      if (out.buf.length - out.pos < CHECKSUM_BYTES) {
-        out.buf = Arrays.copyOf(out.buf, out.pos + CHECKSUM_BYTES);
-      }
-      CRC32C crc = new CRC32C();
-      crc.update(out.buf, 0, out.pos);
-      DataIO.putInt(out.buf, out.pos, checksum(recid, crc));
-      out.pos += CHECKSUM_BYTES;
-      if (freeLists != null) {
-        freeLists.beforeUpdate(recid, out.pos);
-      }
-    }
-
-    @Override
-    public R deserialize(DataInput2 input, int size) throws IOException {
-      RecordBuffer buffer = READER_BUFFER.get();
-      return content.deserialize(
-          buffer.checked(recid, buffer.get(input, size)), size - CHECKSUM_BYTES);
-    }
-
-    @Override
-    public boolean equals(R first, R second) {
-      return content.equals(first, second);
-    }
+  private static UnsupportedOperationException unused() {
+    return new UnsupportedOperationException("a tree does not need this of its store");
   }
 
   /** The copy of one record. It grows to the largest node that its thread has read. */
@@ -301,7 +283,9 @@ final class CheckedStore implements StoreBinary {
     }
 
     DataInput2 checked(long recid, long size) {
-      if (size < CHECKSUM_BYTES) {
+      if (size == RecordStore.ABSENT) {
+        throw absent(recid);
+      } else if (size < CHECKSUM_BYTES) {
         throw new StoreDamagedException("record " + recid + " of the tree is empty");
       }
       int length = (int) size - CHECKSUM_BYTES;

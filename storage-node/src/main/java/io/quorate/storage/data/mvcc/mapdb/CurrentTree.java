@@ -1,42 +1,26 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
-import io.quorate.storage.data.mvcc.DiskWaits;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.data.mvcc.Position;
-import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
-import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.mvcc.Version;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
-import org.mapdb.DB;
 
 /**
- * The newest version of each live key, in a MapDB B-tree in one mapped file. One thread writes, any
- * number read; a read sees each key as it was at some moment during the read.
+ * The newest version of each live key, in a MapDB B-tree in a {@link RecordStore}. One thread
+ * writes, any number read; a read sees each key as it was at some moment during the read.
  *
- * <p>Readers hold a reference ({@link #tryRetain}); the file is unmapped after the last release.
+ * <p>Readers hold a reference ({@link #tryRetain}); the files are unmapped after the last release.
  * {@link TreeFiles} creates and opens trees.
  */
 final class CurrentTree {
   /** Chosen for values of 256 bytes: see DESIGN.md. */
   static final int NODE_SIZE = 12;
-
-  /** Smaller files are not worth a rebuild. */
-  private static final long WASTE_FLOOR_BYTES = 64L << 20;
-
-  /**
-   * So many empty leaves in one chunk of a scan are worth a rebuild, whatever the size of the file.
-   */
-  private static final int WORN_LEAVES = 64;
 
   /** Placeholder for a large value that was not read; compared by identity. */
   static final byte[] LATER = new byte[0];
@@ -48,24 +32,13 @@ final class CurrentTree {
     ALL
   }
 
-  final Path file;
-  final TreeVolume volume;
+  final RecordStore records;
   final BTreeMap<byte[], byte[]> tree;
-  private final DB db;
+  final SeparatorErasure separators;
   private final CheckedStore store;
-
   private final LargeValues large;
   private final LeafBounds bounds;
   private final NodeMerger merger;
-
-  /** Whether a scan has met many empty leaves, which only earlier versions have left. */
-  private volatile boolean isWorn;
-
-  /**
-   * A key in an empty leaf that a scan has met. Writes merge such leaves, since a rebuild may lack
-   * space or time.
-   */
-  private volatile byte @Nullable [] wornAt;
 
   /** The writer's last lookup; null once the tree was changed other than through it. */
   private @Nullable Lookup found;
@@ -75,19 +48,18 @@ final class CurrentTree {
 
   private final ReferenceCount refs = new ReferenceCount(this::unmap);
 
-  CurrentTree(Path file, TreeVolume volume, DB db, BTreeMap<byte[], byte[]> tree) {
-    this.file = file;
-    this.volume = volume;
-    this.db = db;
-    this.store = (CheckedStore) db.getStore();
+  CurrentTree(CheckedStore store, BTreeMap<byte[], byte[]> tree) {
+    this.records = store.records;
+    this.store = store;
     this.tree = tree;
     this.large = new LargeValues(store);
     this.merger = new NodeMerger(store, tree);
     this.bounds = new LeafBounds(store, tree.getRootRecidRecid());
+    this.separators = new SeparatorErasure(store, tree.getRootRecidRecid(), merger);
   }
 
   boolean tryRetain() {
-    volume.pages.readClock();
+    records.pages.readClock();
     return refs.tryRetain();
   }
 
@@ -170,11 +142,12 @@ final class CurrentTree {
     if (old != null && VersionCodec.isExternal(old)) {
       large.delete(VersionCodec.decode(old, false).value());
     }
-    byte @Nullable [] worn = wornAt;
-    if (worn != null) {
-      found = null;
-      wornAt = merger.mergeEmptyFrom(worn);
-    }
+  }
+
+  /** As {@link SeparatorErasure#replace}, while the writer pauses. */
+  void replaceSeparators(List<byte[]> bounds) {
+    found = null;
+    bounds.forEach(separators::replace);
   }
 
   /** Provides the versions of a sorted write; see {@link SortedInserter.Records}. */
@@ -249,7 +222,7 @@ final class CurrentTree {
     byte @Nullable [] last = null;
     while (entries.next()) {
       if (found.size() >= rows || taken >= bytes) {
-        return chunk(found, last, entries);
+        return new Chunk(found, last, entries.leaves());
       }
       last = entries.key();
       @Nullable Version version = entries.version();
@@ -264,17 +237,7 @@ final class CurrentTree {
         taken += last.length + version.value().length;
       }
     }
-    return chunk(found, null, entries);
-  }
-
-  private Chunk chunk(List<KeyVersion> rows, byte @Nullable [] last, LeafScan scan) {
-    if (scan.emptyLeaves() > 0) {
-      wornAt = scan.firstEmpty();
-    }
-    if (scan.emptyLeaves() >= WORN_LEAVES) {
-      isWorn = true;
-    }
-    return new Chunk(rows, last, scan.leaves());
+    return new Chunk(found, null, entries.leaves());
   }
 
   /**
@@ -290,58 +253,16 @@ final class CurrentTree {
     return bounds.before(end, start, rows / (NODE_SIZE / 2) + 1);
   }
 
-  /** See {@link TreeWalk}. */
-  void forEach(Consumer<RowView> visitor) {
-    TreeWalk.run(store, root(), visitor);
-  }
-
   /** See {@link DirectoryWalk}. */
   void verifyDirectories(IntConsumer pace) {
     DirectoryWalk.run(store, tree.getRootRecidRecid(), pace);
-  }
-
-  /** The writer's last call before a clean close. */
-  void markClosed(Position position) {
-    ClosingRecord.write(db, position, store.unchecked().getFreeSize());
-  }
-
-  long fileBytes() {
-    return store.unchecked().getTotalSize();
   }
 
   boolean awaitClosed(long timeoutMs) {
     return refs.awaitClosed(timeoutMs);
   }
 
-  /** The bytes of the file that are in use. */
-  long usedBytes() {
-    return store.unchecked().getTotalSize() - store.unchecked().getFreeSize();
-  }
-
-  /** Whether the tree has many empty leaves, or more than half of a large file is free. */
-  boolean isWasteful() {
-    long total = store.unchecked().getTotalSize();
-    return isWorn || (total > WASTE_FLOOR_BYTES && store.unchecked().getFreeSize() > total / 2);
-  }
-
-  /** Precedes a scan of all keys, which finds the empty leaves again unless writes merged them. */
-  void forgetWear() {
-    isWorn = false;
-  }
-
   private void unmap() {
-    // MapDB writes the checksum of its header, on this thread. A rollback ignores that checksum.
-    volume.keepOverwritten(null, 0);
-    DiskWaits.allow(db::close);
-  }
-
-  /** Deletes the file; it is unmapped when its last reader releases it. */
-  void discard() {
-    release();
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      throw new StoreFailedException("can't delete " + file.getFileName(), e);
-    }
+    UncheckedIo.run("the tree's files can't be closed", records::close);
   }
 }

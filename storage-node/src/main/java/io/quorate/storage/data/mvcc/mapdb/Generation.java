@@ -24,7 +24,7 @@ final class Generation {
   private final ReferenceCount refs = new ReferenceCount(this::closeFile);
   private volatile HistoryIndex index;
   private int keyBytes;
-  private int recordBytes;
+  private volatile boolean isSynced;
 
   /** Set before the last release when the file must not be deleted. */
   private volatile boolean keepFile;
@@ -41,13 +41,15 @@ final class Generation {
     return new Generation(log, new ActiveIndex(log));
   }
 
-  /** Opens a sealed file, and reads only its footer. */
+  /** Opens a sealed file of a checkpoint, and reads only its footer. */
   static Generation open(Path file) throws IOException {
     HistoryLog log = HistoryLog.open(file);
     try {
-      return new Generation(log, new SealedIndex(log, SealedIndex.Footer.read(log)));
+      Generation opened = new Generation(log, new SealedIndex(log, SealedIndex.Footer.read(log)));
+      opened.isSynced = true;
+      return opened;
     } catch (Throwable e) {
-      log.close(false);
+      log.close();
       throw e;
     }
   }
@@ -72,7 +74,6 @@ final class Generation {
   private void added(int offset, byte[] key, long supersededBy) {
     ((ActiveIndex) index).add(offset, HistoryRecord.hash(key), supersededBy);
     keyBytes += key.length;
-    recordBytes = log.usedBytes();
   }
 
   /** Sorts the records and writes the index into the file, after the last record was added. */
@@ -89,9 +90,12 @@ final class Generation {
     return index instanceof SealedIndex;
   }
 
-  /** For the holder of the history's lock. */
-  HistoryFileList.Entry listing() {
-    return new HistoryFileList.Entry(file().getFileName().toString(), isSealed(), recordBytes);
+  /** Makes a sealed file durable, unless it is; for the holder of a reference. */
+  void sync(Runnable beforeStep) throws IOException {
+    if (!isSynced) {
+      log.sync(beforeStep);
+      isSynced = true;
+    }
   }
 
   HistoryIndex index() {
@@ -123,19 +127,14 @@ final class Generation {
     return log.file;
   }
 
-  /** Makes the last release sync the file instead of deleting it. */
+  /** Keeps the last release from deleting the file. */
   void keepFile() {
     keepFile = true;
   }
 
-  /** False when a reader holds the file past the timeout. */
-  boolean awaitClosed(long timeoutMs) {
-    return refs.awaitClosed(timeoutMs);
-  }
-
   private void closeFile() {
     try {
-      log.close(keepFile);
+      log.close();
       if (!keepFile) {
         Files.deleteIfExists(log.file);
       }

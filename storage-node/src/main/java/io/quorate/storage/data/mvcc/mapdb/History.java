@@ -2,18 +2,18 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.storage.data.mvcc.HistoryUsage;
 import io.quorate.storage.data.mvcc.Stamp;
+import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,6 @@ import org.jspecify.annotations.Nullable;
 final class History {
   static final String PREFIX = "history-";
   static final String SUFFIX = ".log";
-  private static final HistoryFileList.Entry NO_FILE = new HistoryFileList.Entry("", false, 0);
 
   private final Path directory;
   private final Sealer sealer;
@@ -70,10 +69,6 @@ final class History {
   // Guarded by this.
   private boolean isClosed;
   private @Nullable Generation active;
-
-  private List<Path> closedFiles = List.of();
-  private List<Path> unsynced = List.of();
-  private @Nullable Consumer<List<HistoryFileList.Entry>> listener;
 
   private History(Path directory, Executor sealing, List<Generation> opened, long nextNumber) {
     this.directory = directory;
@@ -91,19 +86,19 @@ final class History {
     return new History(directory, sealing, List.of(), 0);
   }
 
-  /**
-   * Opens sealed files, and reads only their footers.
-   *
-   * @param others files of the directory whose names must not be used again
-   */
-  static History open(Path directory, Executor sealing, List<Path> files, Set<Path> others)
+  /** Opens the files of a checkpoint, and reads only their footers. */
+  static History open(Path directory, Executor sealing, List<StoreManifest.HistoryFile> files)
       throws IOException {
     List<Generation> opened = new ArrayList<>();
     try {
-      long last = others.stream().mapToLong(History::number).max().orElse(-1);
-      for (Path file : files) {
+      long last = -1;
+      for (StoreManifest.HistoryFile listed : files) {
+        Path file = path(directory, listed.number());
+        if (Files.size(file) != listed.bytes()) {
+          throw new StoreDamagedException(file.getFileName() + " has another size than is listed");
+        }
         opened.add(Generation.open(file));
-        last = Math.max(last, number(file));
+        last = Math.max(last, listed.number());
       }
       return new History(directory, sealing, opened, last + 1);
     } catch (Throwable e) {
@@ -114,13 +109,19 @@ final class History {
     }
   }
 
-  private static long number(Path file) {
-    String name = file.getFileName().toString();
-    return Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()));
+  static Path path(Path directory, long number) {
+    return directory.resolve(PREFIX + number + SUFFIX);
+  }
+
+  /** The entry of a sealed file in a manifest. */
+  static StoreManifest.HistoryFile listing(Generation sealed) {
+    String name = sealed.file().getFileName().toString();
+    long number = Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()));
+    return new StoreManifest.HistoryFile(number, sealed.usedBytes());
   }
 
   Path nextFile() {
-    return directory.resolve(PREFIX + nextNumber.getAndIncrement() + SUFFIX);
+    return path(directory, nextNumber.getAndIncrement());
   }
 
   /**
@@ -151,7 +152,8 @@ final class History {
     return target;
   }
 
-  private void endActive() throws IOException {
+  /** Begins to seal the active file; later records go to a new one. */
+  synchronized void endActive() throws IOException {
     Generation full = active;
     active = null;
     if (full != null) {
@@ -163,24 +165,17 @@ final class History {
   synchronized void seal() throws IOException {
     endActive();
     sealer.finish();
-    notifyListener();
   }
 
-  /** Passes the files to a listener now, and after each change before any of them is deleted. */
-  synchronized void listen(Consumer<List<HistoryFileList.Entry>> newListener) {
-    listener = newListener;
-    notifyListener();
-  }
-
-  private void notifyListener() {
-    if (listener != null) {
-      listener.accept(unretained().stream().map(Generation::listing).toList());
+  /** Waits until the files that are not active are sealed. Writes continue meanwhile. */
+  void awaitSealed() throws IOException {
+    Sealer.@Nullable Task last;
+    synchronized (this) {
+      last = sealer.pending();
     }
-  }
-
-  /** The active file, or an entry with an empty name if no file is active. */
-  synchronized HistoryFileList.Entry activeFile() {
-    return active == null ? NO_FILE : active.listing();
+    if (last != null) {
+      last.finish();
+    }
   }
 
   /**
@@ -202,7 +197,6 @@ final class History {
           members.add(added);
         }
         generations = new Generations(members);
-        notifyListener();
       }
     } finally {
       if (added != null) {
@@ -291,45 +285,13 @@ final class History {
     return usage;
   }
 
-  /** Makes {@link #close} also sync the current files, which a killed process has written. */
-  synchronized void syncAllAtClose() {
-    unsynced = unretained().stream().map(Generation::file).toList();
-  }
-
-  /** The files that {@link #close} kept. */
-  List<Path> files() {
-    return closedFiles;
-  }
-
-  /** Closes all files and keeps them; false when a reader holds one past the timeout. */
-  boolean close(long timeoutMs) throws IOException {
-    try {
-      seal();
-    } catch (Throwable e) {
-      discard();
-      throw e;
-    }
-    Generations last = end();
-    closedFiles = last.list().stream().map(Generation::file).toList();
-    last.list().forEach(Generation::keepFile);
-    last.close();
-    for (Path file : unsynced.stream().filter(Set.copyOf(closedFiles)::contains).toList()) {
-      CleanShutdownMarker.syncFile(file);
-    }
-    return last.list().stream().allMatch(generation -> generation.awaitClosed(timeoutMs));
-  }
-
-  /** Drops all files; each is deleted when its last reader releases it. */
-  synchronized void discard() {
+  /** Drops all files. Each is deleted when its last reader releases it, unless it is kept. */
+  synchronized void close() {
     active = null;
     sealer.cancel();
-    end().close();
-  }
-
-  private synchronized Generations end() {
     Generations last = generations;
     generations = new Generations(List.of());
     isClosed = true;
-    return last;
+    last.close();
   }
 }

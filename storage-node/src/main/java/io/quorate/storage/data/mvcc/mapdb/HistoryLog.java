@@ -5,6 +5,7 @@ import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.file.Checksums;
+import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.WriteBehind;
 import io.quorate.storage.platform.memory.DirectBuffers;
 import java.io.IOException;
@@ -208,6 +209,11 @@ final class HistoryLog {
     }
   }
 
+  /** Makes a sealed file durable; see {@link DurableFiles#syncMapped}. */
+  void sync(Runnable beforeStep) throws IOException {
+    DurableFiles.syncMapped(file, map, used, beforeStep);
+  }
+
   /** Writes the index at an offset after the records; nothing more is appended. */
   void seal(byte[] index, int offset) throws IOException {
     write(ByteBuffer.wrap(index), offset);
@@ -294,14 +300,10 @@ final class HistoryLog {
   }
 
   /** Unmaps the file. There must be no readers left. */
-  void close(boolean sync) throws IOException {
-    boolean wasWritten = !map.isReadOnly();
+  void close() throws IOException {
     mapping.release();
     if (channel != null) {
       channel.close();
-    }
-    if (sync && wasWritten) {
-      CleanShutdownMarker.syncFile(file);
     }
   }
 }

@@ -73,10 +73,10 @@ record HistoryMaintenance(History history, MergePolicy policy, LongSupplier usab
   }
 
   /** Requires twice the space of a copy: a write that finds the disk full stops the replica. */
-  void requireSpaceFor(long copyBytes) throws IOException {
+  private void requireSpaceFor(long copyBytes) throws IOException {
     if (usableBytes.getAsLong() < 2 * copyBytes) {
       throw new IOException(
-          "a copy of the store needs " + 2 * copyBytes + " free bytes on the disk");
+          "a copy of the history needs " + 2 * copyBytes + " free bytes on the disk");
     }
   }
 
@@ -114,7 +114,8 @@ record HistoryMaintenance(History history, MergePolicy policy, LongSupplier usab
     }
   }
 
-  private static IntConsumer inSteps(IntConsumer pace) {
+  /** Calls a rate limit only once for many small records. */
+  static IntConsumer inSteps(IntConsumer pace) {
     return new IntConsumer() {
       private int unpaced;
 

@@ -52,7 +52,7 @@ final class HistoryMerge {
       }
       return new Generation(log, index.finish(log));
     } catch (Throwable e) {
-      log.close(false);
+      log.close();
       Files.deleteIfExists(file);
       throw e;
     }

@@ -6,26 +6,25 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.DBException;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
 
 /**
  * Out-of-line storage for values that are too large for a leaf, so that a change of a small
- * neighbour does not copy them. A value is split into parts that MapDB reads in place: it would
- * copy a larger record four times.
+ * neighbour does not copy them. A value is split into parts of one size, which fit each other's
+ * slots.
  *
  * <p>A record is freed when its version is overwritten, and its id may be reused at once, even
  * while a reader that found the id in a leaf is about to read it. So each record begins with its
  * owner (revision and key), and a reader that finds another owner reads the leaf again.
  */
 record LargeValues(CheckedStore store) {
-  /** Larger values go out of line; a leaf of twelve must stay far below MapDB's largest record. */
+  /** Larger values go out of line. */
   static final int THRESHOLD_BYTES = 2 << 10;
 
-  /** The largest record that MapDB stores in one piece, without its checksum. */
-  private static final int RECORD_BYTES = 65_520 - CheckedStore.CHECKSUM_BYTES;
+  /** The size of a part, without its checksum. */
+  private static final int RECORD_BYTES = (64 << 10) - CheckedStore.CHECKSUM_BYTES;
 
   /** Returns the ids of the value's records, eight bytes each. */
   byte[] put(byte[] key, long modRevision, byte[] value) {
@@ -54,19 +53,10 @@ record LargeValues(CheckedStore store) {
     // The last part comes first, because it gives the length.
     for (int part = ids.length / Long.BYTES - 1; part >= 0 && value != null; part--) {
       long id = ByteBuffer.wrap(ids).getLong(part * Long.BYTES);
-      value = read(new Part(id, owner, part * (RECORD_BYTES - owner.length), value));
+      value =
+          store.getUnchecked(id, new Part(id, owner, part * (RECORD_BYTES - owner.length), value));
     }
     return value;
-  }
-
-  private byte @Nullable [] read(Part part) {
-    try {
-      return store.unchecked().get(part.id, part);
-    } catch (DBException.GetVoid freed) {
-      return null;
-    } catch (DBException | IndexOutOfBoundsException e) {
-      throw CheckedStore.damaged(part.id, e);
-    }
   }
 
   private static byte[] owner(byte[] key, long modRevision) {

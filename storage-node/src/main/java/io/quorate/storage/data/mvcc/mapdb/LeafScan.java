@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.mapdb.DataIO;
 import org.mapdb.DataInput2;
 import org.mapdb.StoreBinaryGetLong;
@@ -49,8 +48,6 @@ final class LeafScan implements StoreBinaryGetLong {
 
   private long nextLeaf = NOT_FOUND_YET;
   private int leaves;
-  private int emptyLeaves;
-  private byte @Nullable [] firstEmpty;
   private boolean hasReachedStart;
 
   /**
@@ -107,16 +104,6 @@ final class LeafScan implements StoreBinaryGetLong {
     return leaves;
   }
 
-  /** The high bound of the first empty leaf; null if there was none. */
-  byte @Nullable [] firstEmpty() {
-    return firstEmpty;
-  }
-
-  /** The bulk loader's last leaf does not count, because it can be empty in a new tree. */
-  int emptyLeaves() {
-    return emptyLeaves;
-  }
-
   byte[] key() {
     return entries.get(current).key();
   }
@@ -144,9 +131,6 @@ final class LeafScan implements StoreBinaryGetLong {
     int present = TreeNode.recordCount(head, count);
     passed = keys;
     leaves++;
-    if (present == 0 && link != NO_LEAF && emptyLeaves++ == 0) {
-      firstEmpty = keys.get(count - 1);
-    }
     ByteBuffer leaf = BlockSerializer.buffer(input);
     for (int i = 0; i < present; i++) {
       byte[] key = keys.get(firstKey + i);

@@ -15,11 +15,11 @@ import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
-import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -32,18 +32,16 @@ import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.DBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store in one directory: the lifecycle around {@link LiveTree}, {@link History} and {@link
- * RevisionReader}, which do the work.
+ * A store in one directory: the lifecycle around {@link CurrentTree}, {@link History}, {@link
+ * RevisionReader} and {@link StoreCheckpoints}, which do the work.
  *
  * <p>The apply thread mutates; any thread reads. Each read holds a reference to the tree, so
  * closing during reads is safe: they finish or fail with a {@link StoreFailedException}, and the
@@ -54,15 +52,20 @@ final class MapDbStore implements MvccStore {
 
   private static final ScanBudget PIN_CHUNK = new ScanBudget(1_024, 1 << 20, false, false);
 
+  /** How long a close waits for background work, which ends at its next step. */
+  private static final long CLOSE_TIMEOUT_MS = 10_000;
+
+  /** Bounds one run of the cleaner. It is several times what a checkpoint usually writes. */
+  private static final long MAX_CLEANED_BYTES = 512 << 20;
+
   private final Path directory;
   private final StoreGuard guard;
-  private final LiveTree current;
+  private final CurrentTree current;
   private final History history;
   private final RevisionReader reader;
   private final ChangeReader changes;
   private final HistoryMaintenance maintenance;
-  private final StoreCloser closer;
-  private final Savepoints savepoints;
+  private final StoreCheckpoints checkpoints;
   private final BackgroundRateLimit pace;
   private final AtomicBoolean isMergePlanned = new AtomicBoolean();
 
@@ -90,23 +93,22 @@ final class MapDbStore implements MvccStore {
       Position position,
       CurrentTree current,
       History history,
-      RebuildPolicy rebuilds,
+      @Nullable Saved saved,
+      BackgroundRateLimit pace,
       MergePolicy merges) {
     this.directory = directory;
     this.guard = new StoreGuard(directory);
     this.position = position;
-    this.current = new LiveTree(directory, current, rebuilds, guard::hasFailed);
+    this.current = current;
     this.history = history;
     this.reader = new RevisionReader(history, position.revision());
     this.changes = new ChangeReader(history, reader);
     this.maintenance = new HistoryMaintenance(history, merges, directory.toFile()::getUsableSpace);
 
-    this.pace = rebuilds.pace();
+    this.pace = pace;
     this.compact = storedCompactRevisions(current, position);
     this.nextCompact = compact;
-    this.savepoints = new Savepoints(directory, history);
-    this.closer = new StoreCloser(directory, this.current, history, savepoints);
-    savepoints.take(position, current);
+    this.checkpoints = new StoreCheckpoints(directory, guard, current, history, saved);
   }
 
   private static CompactRevisions storedCompactRevisions(CurrentTree tree, Position position) {
@@ -155,16 +157,6 @@ final class MapDbStore implements MvccStore {
             limit > 0 && RevisionReader.isBefore(start, end)
                 ? tree.ascending(start, end, limit, Long.MAX_VALUE, values).rows()
                 : List.of());
-  }
-
-  @Override
-  public void forEachLatest(Consumer<RowView> visitor) {
-    var unused =
-        read(
-            tree -> {
-              tree.forEach(visitor);
-              return true;
-            });
   }
 
   @Override
@@ -233,8 +225,6 @@ final class MapDbStore implements MvccStore {
   public void publish(Position next) {
     guard.mutate(
         () -> {
-          // First, since no history may be dropped that the previous savepoint needs.
-          takeSavepoint(next);
           nextCompact = nextCompact.withGroup(next.compactRevision());
           if (nextCompact.equals(compact)) {
             position = next;
@@ -247,15 +237,6 @@ final class MapDbStore implements MvccStore {
           }
           dropUnneededHistory();
         });
-  }
-
-  private void takeSavepoint(Position next) {
-    CurrentTree tree = guard.retain(current);
-    try {
-      savepoints.take(next, tree);
-    } finally {
-      tree.release();
-    }
   }
 
   private void dropUnneededHistory() throws IOException {
@@ -354,14 +335,15 @@ final class MapDbStore implements MvccStore {
           guard.requireUsable();
           pace.accept(bytes);
         };
-    CurrentTree tree = guard.retain(current);
+    guard.retain(current);
     try {
-      tree.verifyDirectories(whileUsable);
+      current.verifyDirectories(whileUsable);
       maintenance.verify(whileUsable);
-    } catch (StoreDamagedException | InternalError e) {
+      checkpoints.verify(whileUsable);
+    } catch (StoreDamagedException | IOException | InternalError e) {
       throw guard.poison(e);
     } finally {
-      tree.release();
+      current.release();
     }
   }
 
@@ -375,26 +357,27 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public void forEachChanged(long after, long upTo, ChangedKeySink sink) {
-    CurrentTree tree = guard.retain(current);
+    guard.retain(current);
     try {
-      new ChangedRows(tree, reader, after, upTo).forEach(history, sink);
+      new ChangedRows(current, reader, after, upTo).forEach(history, sink);
       // A concurrent close may have hidden history that the rows needed.
       guard.requireUsable();
     } catch (StoreDamagedException e) {
       throw guard.poison(e);
     } finally {
-      tree.release();
+      current.release();
     }
   }
 
   @Override
   public boolean isCold() {
-    return current.isCold();
+    current.records.pages.readClock();
+    return current.records.pages.isCold();
   }
 
   @Override
   public long sizeBytes() {
-    return read(CurrentTree::fileBytes) + history.bytes();
+    return read(tree -> tree.records.liveBytes()) + history.bytes();
   }
 
   @Override
@@ -407,30 +390,57 @@ final class MapDbStore implements MvccStore {
     // An idle store publishes nothing after a pin or an increment has released its history.
     guard.mutate(this::dropUnneededHistory);
     boolean merges = read(tree -> maintenance.isMergeDue()) && !isMergePlanned.getAndSet(true);
-    Optional<Runnable> rebuild = read(current::reclaim);
-    if (!merges) {
-      return rebuild;
-    }
-    return Optional.of(
-        () -> {
-          mergeHistory();
-          rebuild.ifPresent(Runnable::run);
-        });
+    return merges ? Optional.of(this::mergeHistory) : Optional.empty();
   }
 
   @Override
-  public boolean erase(long revision) throws IOException {
-    if (current.isBackingOff()) {
-      throw new IOException("the store's last rebuilds failed; the node's log has the reason");
+  public Optional<Saved> saved() {
+    return Optional.ofNullable(checkpoints.saved());
+  }
+
+  @Override
+  public Unsaved unsaved() {
+    Unsaved tree = read(any -> current.records.unsaved());
+    return new Unsaved(
+        tree.writtenBytes(), tree.obsoleteBytes() + checkpoints.droppedHistoryBytes());
+  }
+
+  @Override
+  public PendingCheckpoint freeze(byte[] attachment) {
+    return checkpoints.freeze(position(), attachment);
+  }
+
+  @Override
+  public void clean(boolean isDiskLow, Runnable beforeStep) throws IOException {
+    IntConsumer progress =
+        bytes -> {
+          guard.requireUsable();
+          beforeStep.run();
+        };
+    maintain(
+        () ->
+            new SegmentCleaner(current.records, directory.toFile()::getUsableSpace, progress)
+                .clean(isDiskLow, MAX_CLEANED_BYTES));
+  }
+
+  /** Runs background work on the tree's files. A lack of space leaves the store usable. */
+  private void maintain(UncheckedIo.Action work) throws IOException {
+    guard.retain(current);
+    try {
+      work.run();
+    } catch (StoreDamagedException | InternalError e) {
+      throw guard.poison(e);
+    } finally {
+      current.release();
     }
+  }
+
+  @Override
+  public boolean erase(long revision, Writer writer) throws IOException {
     if (isNeededBefore(revision) || isMergePlanned.getAndSet(true)) {
       return false;
     }
     try {
-      long treeBytes = read(CurrentTree::usedBytes);
-      maintenance.requireSpaceFor(treeBytes);
-      // The undo log has overwritten records, and its savepoint names the files that are replaced.
-      savepoints.suspend();
       guard.mutate(
           () -> {
             isRetentionStale = true;
@@ -441,14 +451,16 @@ final class MapDbStore implements MvccStore {
       if (retention.ceiling() < revision) {
         return false;
       }
-      maintenance.erase(retention, revision, this::pace);
-      return current.rebuildNow();
-    } catch (StoreDamagedException e) {
-      throw guard.poison(e);
-    } catch (CancellationException | DBException.VolumeIOError | InternalError e) {
-      throw new IOException("the store was not rebuilt: " + e.getMessage(), e);
+      IntConsumer progress = HistoryMaintenance.inSteps(this::pace);
+      maintain(
+          () -> {
+            maintenance.erase(retention, revision, this::pace);
+            new TreeErasure(directory, current, guard, writer, progress).run();
+          });
+      return true;
+    } catch (CancellationException e) {
+      throw new IOException("the store was not rewritten: " + e.getMessage(), e);
     } finally {
-      savepoints.resume();
       isMergePlanned.set(false);
     }
   }
@@ -487,29 +499,24 @@ final class MapDbStore implements MvccStore {
       return;
     }
     closed = true;
-    boolean isSound = !guard.hasFailed();
     guard.poison(new IllegalStateException("closed"));
-    boolean isAlone = closer.endRebuilds();
-    if (isSound && isAlone) {
-      closer.closeCleanly(position);
-    } else {
-      closer.release();
+    try {
+      current.release();
+      // The next user of this directory must not find a file that is still being written.
+      if (!current.awaitClosed(CLOSE_TIMEOUT_MS)) {
+        LOG.warn("{}: is still in use after its close", directory);
+      }
+      checkpoints.close();
+      history.close();
+    } catch (UncheckedIOException | InternalError e) {
+      // InternalError: a full disk cannot back a page of a mapped file.
+      LOG.warn("{}: its files can't be closed", directory, e);
     }
   }
 
   @Override
   public void distrust() {
-    savepoints.revoke();
-  }
-
-  @Override
-  public void abandon() {
-    if (!closed) {
-      closed = true;
-      guard.poison(new IllegalStateException("abandoned"));
-      closer.endRebuilds();
-      closer.release();
-    }
+    checkpoints.revoke();
   }
 
   /**

@@ -3,16 +3,15 @@ package io.quorate.storage.data.mvcc.mapdb;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
-import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -22,20 +21,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.DBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores of the MapDB engine. Directories hold nothing but what this engine writes. */
 public final class MapDbStores implements MvccStores {
   private static final Logger LOG = LoggerFactory.getLogger(MapDbStores.class);
-  private static final String TREE_PREFIX = "current-";
-  private static final String TREE_SUFFIX = ".mapdb";
-  private static final String FIRST_TREE = TREE_PREFIX + 0 + TREE_SUFFIX;
 
-  private final RebuildPolicy rebuilds;
+  /** Releases up to 0.7.0 kept a tree in one file, whose name begins like this. */
+  private static final String EARLIER_TREE_PREFIX = "current-";
+
+  private final BackgroundRateLimit pace;
+  private final SegmentPolicy segments;
   private final MergePolicy merges;
 
   /** Has one thread while there is work. A store waits for its last task before it adds one. */
@@ -58,117 +56,96 @@ public final class MapDbStores implements MvccStores {
    * @param pace the rate limit of the stores' background work
    */
   public MapDbStores(BackgroundRateLimit pace) {
-    this(RebuildPolicy.of(pace), MergePolicy.DEFAULT);
+    this(pace, SegmentPolicy.DEFAULT, MergePolicy.DEFAULT);
   }
 
-  MapDbStores(RebuildPolicy rebuilds, MergePolicy merges) {
-    this.rebuilds = rebuilds;
+  MapDbStores(BackgroundRateLimit pace, SegmentPolicy segments, MergePolicy merges) {
+    this.pace = pace;
+    this.segments = segments;
     this.merges = merges;
   }
 
   @Override
-  public Optional<MvccStore> openTrusted(Path directory) {
-    if (!Files.exists(directory.resolve(CleanShutdownMarker.NAME))) {
+  public Optional<MvccStore> open(Path directory) {
+    Path file = directory.resolve(StoreManifest.NAME);
+    if (!Files.exists(file)) {
       return Optional.empty();
     }
     try {
-      CleanShutdownMarker marker = CleanShutdownMarker.read(directory);
-      marker.verify(directory);
-      CleanShutdownMarker.remove(directory);
-      return Optional.of(reopen(directory, marker));
+      return Optional.of(open(directory, StoreManifest.parse(Files.readAllBytes(file))));
     } catch (IOException | MalformedException | StoreDamagedException e) {
-      LOG.warn("{}: can't be trusted: {}", directory, e.getMessage());
+      LOG.warn("{}: can't be opened at its checkpoint: {}", directory, e.toString());
       return Optional.empty();
-    } catch (RuntimeException e) {
-      LOG.warn("{}: can't be opened", directory, e);
+    } catch (RuntimeException | InternalError e) {
+      // InternalError: a page of a mapped file can't be read.
+      LOG.warn("{}: can't be opened at its checkpoint", directory, e);
       return Optional.empty();
     }
   }
 
-  private MvccStore reopen(Path directory, CleanShutdownMarker marker) throws IOException {
-    deleteOthers(
-        directory,
-        marker.files().stream().map(CleanShutdownMarker.Entry::name).collect(Collectors.toSet()));
-    List<Path> logs = new ArrayList<>();
-    CleanShutdownMarker.@Nullable Entry treeEntry = null;
-    for (CleanShutdownMarker.Entry entry : marker.files()) {
-      if (entry.name().startsWith(History.PREFIX)) {
-        logs.add(directory.resolve(entry.name()));
-      } else {
-        treeEntry = entry;
-      }
-    }
-    if (treeEntry == null) {
-      throw new MalformedException("marker without a tree");
-    }
-    History history = History.open(directory, sealing, logs, Set.of());
+  private MvccStore open(Path directory, StoreManifest manifest) throws IOException {
+    // A killed process may have replaced the manifest without a sync. A power loss would then
+    // bring back the previous one, whose files are about to be deleted.
+    DurableFiles.syncDirectory(directory);
+    Set<Path> listed = new HashSet<>(Set.of(directory.resolve(StoreManifest.NAME)));
+    manifest.segments().forEach(one -> listed.add(Segment.path(directory, one.number())));
+    manifest.history().forEach(one -> listed.add(History.path(directory, one.number())));
+    deleteOthers(directory, listed);
+    CurrentTree tree = TreeFiles.open(RecordStore.open(directory, segments, manifest));
+    History history;
     try {
-      Path file = directory.resolve(treeEntry.name());
-      CurrentTree tree = TreeFiles.reopen(file, treeEntry.bytes(), marker.position());
-      return store(directory, marker.position(), tree, history);
+      history = History.open(directory, sealing, manifest.history());
     } catch (Throwable e) {
-      history.discard();
+      tree.release();
+      throw e;
+    }
+    MvccStore.Saved saved = new MvccStore.Saved(manifest.position(), manifest.attachment());
+    return store(directory, manifest.position(), tree, history, saved);
+  }
+
+  /** Releases the files if the tree's first records are damaged. */
+  private MvccStore store(
+      Path directory,
+      Position position,
+      CurrentTree tree,
+      History history,
+      MvccStore.@Nullable Saved saved) {
+    try {
+      return new MapDbStore(directory, position, tree, history, saved, pace, merges);
+    } catch (RuntimeException | Error e) {
+      tree.release();
+      history.close();
       throw e;
     }
   }
 
   @Override
-  public Optional<MvccStore> rollBack(Path directory) {
-    if (!Files.exists(directory.resolve(UndoLog.NAME))) {
-      LOG.warn("{}: was not closed cleanly, and has no savepoint", directory);
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(reopen(directory, UndoLog.rollBack(directory)));
-    } catch (IOException | MalformedException | StoreDamagedException e) {
-      LOG.warn("{}: was not closed cleanly, and can't be rolled back: {}", directory, e.toString());
-      return Optional.empty();
-    } catch (RuntimeException | AssertionError | InternalError e) {
-      LOG.warn("{}: was not closed cleanly, and can't be opened", directory, e);
-      return Optional.empty();
-    }
+  public long earlierFormatBytes(Path directory) {
+    return UncheckedIo.get(
+        directory + " can't be listed",
+        () -> {
+          List<Path> files = DurableFiles.list(directory);
+          long bytes = 0;
+          if (files.stream().anyMatch(MapDbStores::isEarlierTree)) {
+            for (Path file : files) {
+              bytes += Files.size(file);
+            }
+          }
+          return bytes;
+        });
   }
 
-  private MvccStore reopen(Path directory, Savepoint savepoint) throws IOException {
-    List<HistoryFileList.Entry> files = HistoryFileList.read(directory, savepoint);
-    Set<String> names = new HashSet<>(Set.of(savepoint.tree()));
-    files.forEach(file -> names.add(file.name()));
-    deleteOthers(directory, names);
-    History history = HistoryRollback.run(directory, sealing, files, savepoint);
-    try {
-      CurrentTree tree = TreeFiles.reopen(directory.resolve(savepoint.tree()), savepoint);
-      return store(directory, savepoint.position(), tree, history);
-    } catch (RuntimeException | Error e) {
-      history.discard();
-      throw e;
-    }
-  }
-
-  /** Releases the tree if its first records are damaged. */
-  private MvccStore store(Path directory, Position position, CurrentTree tree, History history) {
-    try {
-      return new MapDbStore(directory, position, tree, history, rebuilds, merges);
-    } catch (RuntimeException | Error e) {
-      tree.release();
-      throw e;
-    }
-  }
-
-  /** The path of the file that will replace a tree's file. */
-  static Path successor(CurrentTree tree) {
-    String name = tree.file.getFileName().toString();
-    long number =
-        Long.parseLong(name.substring(TREE_PREFIX.length(), name.length() - TREE_SUFFIX.length()));
-    return tree.file.resolveSibling(TREE_PREFIX + (number + 1) + TREE_SUFFIX);
+  private static boolean isEarlierTree(Path file) {
+    return file.getFileName().toString().startsWith(EARLIER_TREE_PREFIX);
   }
 
   @Override
   public MvccStore create(Path directory) {
     try {
       clear(directory);
-      CurrentTree tree = TreeFiles.create(directory.resolve(FIRST_TREE));
-      return store(directory, Position.EMPTY, tree, History.create(directory, sealing));
-    } catch (IOException | DBException.VolumeIOError | InternalError e) {
+      CurrentTree tree = TreeFiles.create(RecordStore.create(directory, segments));
+      return store(directory, Position.EMPTY, tree, History.create(directory, sealing), null);
+    } catch (UncheckedIOException | IOException | InternalError e) {
       throw new StoreFailedException("can't create " + directory.getFileName(), e);
     }
   }
@@ -180,7 +157,7 @@ public final class MapDbStores implements MvccStores {
       History history = History.create(directory, sealing);
       try {
         HistoryLoader past = new HistoryLoader(history, position);
-        CurrentTree tree = TreeFiles.load(directory.resolve(FIRST_TREE), rows, past::add);
+        CurrentTree tree = TreeFiles.load(RecordStore.create(directory, segments), rows, past::add);
         try {
           past.finish();
           history.seal();
@@ -189,27 +166,28 @@ public final class MapDbStores implements MvccStores {
           tree.release();
           throw e;
         }
-        return store(directory, position, tree, history);
+        return store(directory, position, tree, history, null);
       } catch (Throwable e) {
-        history.discard();
+        history.close();
         throw e;
       }
-    } catch (UncheckedIOException | IOException | DBException.VolumeIOError | InternalError e) {
+    } catch (UncheckedIOException | IOException | InternalError e) {
       // InternalError: a full disk cannot back a page of a mapped file.
       throw new StoreFailedException("can't load " + directory.getFileName(), e);
     }
   }
 
   private static void clear(Path directory) throws IOException {
-    Files.createDirectories(directory);
-    Files.deleteIfExists(directory.resolve(UndoLog.NAME));
-    CleanShutdownMarker.remove(directory);
+    DurableFiles.createDirectory(directory);
+    if (Files.deleteIfExists(directory.resolve(StoreManifest.NAME))) {
+      DurableFiles.syncDirectory(directory);
+    }
     deleteOthers(directory, Set.of());
   }
 
-  private static void deleteOthers(Path directory, Set<String> keep) throws IOException {
+  private static void deleteOthers(Path directory, Set<Path> kept) throws IOException {
     for (Path file : DurableFiles.list(directory)) {
-      if (!keep.contains(file.getFileName().toString())) {
+      if (!kept.contains(file)) {
         Files.delete(file);
       }
     }

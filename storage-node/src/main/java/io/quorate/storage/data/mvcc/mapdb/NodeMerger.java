@@ -1,10 +1,8 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
-import io.quorate.proto.op.Keys;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.Serializer;
 
@@ -23,7 +21,7 @@ record NodeMerger(CheckedStore store, BTreeMap<byte[], byte[]> tree) {
   static final int MIN_RECORDS = 2;
   private static final int MIN_CHILDREN = 3;
 
-  /** Bounds the work of one deletion among the empty leaves that earlier versions have left. */
+  /** Bounds the work of one deletion. */
   private static final int MAX_PASSES = 4;
 
   /** Merges the nodes on the path to a key that need it. */
@@ -32,26 +30,6 @@ record NodeMerger(CheckedStore store, BTreeMap<byte[], byte[]> tree) {
     for (int pass = 0; pass < MAX_PASSES && isUnfinished; pass++) {
       isUnfinished = mergeUpwards(pathTo(key), key);
     }
-  }
-
-  /**
-   * Merges the first two of a row of empty leaves that an earlier version has left.
-   *
-   * @return the key at which the row continues; null at its end
-   */
-  byte @Nullable [] mergeEmptyFrom(byte[] first) {
-    byte @Nullable [] key = first;
-    for (int merged = 0; merged < 2 && key != null; merged++) {
-      Deque<Stored> path = pathTo(key);
-      TreeNode leaf = path.element().node();
-      if (leaf.size() > 0) {
-        return null;
-      }
-      var unused = mergeUpwards(path, key);
-      byte @Nullable [] high = leaf.high();
-      key = high == null ? null : Keys.successor(high);
-    }
-    return key;
   }
 
   private record Stored(long recid, TreeNode node) {}

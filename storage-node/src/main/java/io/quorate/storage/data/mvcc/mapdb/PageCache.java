@@ -11,21 +11,25 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the accesses to a mapped file from waiting for the disk in a page fault. Such a fault reads
- * the device's whole read-ahead, and a garbage collection stops all other threads until it has
- * ended. So this class asks the kernel whether the pages are cached, and otherwise fetches them
- * with a positional read.
+ * Keeps the accesses to the mapped files of a tree from waiting for the disk in a page fault. Such
+ * a fault reads the device's whole read-ahead, and a garbage collection stops all other threads
+ * until it has ended. So this class asks the kernel whether the pages are cached, and otherwise
+ * fetches them with a positional read.
  *
  * <p>Asking is a system call, so a busy slice that is wholly cached is trusted for some seconds.
  * Thread-safe. The fields race, because a wrong one costs only a page fault or a system call.
  */
-final class PageCache implements AutoCloseable {
+final class PageCache {
   private static final Logger LOG = LoggerFactory.getLogger(PageCache.class);
 
   /** A tick is about 134 ms. */
@@ -33,6 +37,7 @@ final class PageCache implements AutoCloseable {
 
   private static final int TRUSTED_TICKS = 64;
   private static final int COLD_TICKS = 16;
+  private static final int SLICE_BITS = 22;
 
   /** So many questions about single records cost about as much as one about their slice. */
   private static final int HITS_BEFORE_TRUST = 32;
@@ -40,34 +45,10 @@ final class PageCache implements AutoCloseable {
   private static final int HITS_AFTER_GAP = 8 * HITS_BEFORE_TRUST;
 
   /** All threads read into this buffer, since nobody looks at its content. */
-  private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(64 << 10);
-
-  /** A part of the mapped file. */
-  static final class Slice {
-    private final MappedByteBuffer bytes;
-    private final long start;
-    private long trustedUntil = Long.MIN_VALUE;
-    private int hitsToGo = HITS_BEFORE_TRUST;
-
-    Slice(MappedByteBuffer bytes, long start) {
-      this.bytes = bytes;
-      this.start = start;
-    }
-  }
-
-  private final Path file;
-
-  /** It reads on the caller's thread. Unlike a FileChannel, no interrupt closes it. */
-  private final AsynchronousFileChannel channel;
+  private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(128 << 10);
 
   private long tick = currentTick();
   private volatile long coldUntil = Long.MIN_VALUE;
-
-  PageCache(Path file) throws IOException {
-    this.file = file;
-    this.channel =
-        AsynchronousFileChannel.open(file, Set.of(READ), MoreExecutors.newDirectExecutorService());
-  }
 
   private static long currentTick() {
     return System.nanoTime() >> TICK_SHIFT;
@@ -81,54 +62,100 @@ final class PageCache implements AutoCloseable {
     }
   }
 
-  /** Whether an access has missed the cache in the last two seconds. */
+  /** Whether an access has missed the cache in the two seconds before the clock was read. */
   boolean isCold() {
-    return currentTick() < coldUntil;
+    return tick < coldUntil;
   }
 
   /**
-   * Returns a slice's bytes once a range of them is cached.
+   * Begins to track a file.
    *
-   * @throws NotCachedException if it is not, and the thread must not wait
+   * @param usedBytes the part of the mapping that has content
    */
-  ByteBuffer cached(Slice slice, int at, int length) {
-    if (tick >= slice.trustedUntil) {
-      check(slice, at, length);
-    }
-    return slice.bytes;
+  MappedFile of(Path file, MappedByteBuffer map, IntSupplier usedBytes) {
+    return new MappedFile(file, map, usedBytes);
   }
 
-  private void check(Slice slice, int at, int length) {
-    if (!slice.bytes.slice(at, length).isLoaded()) {
-      slice.hitsToGo = HITS_AFTER_GAP;
-      missed(slice.start + at, length);
-    } else if (--slice.hitsToGo <= 0) {
-      boolean isWhole = slice.bytes.isLoaded();
-      slice.hitsToGo = isWhole ? HITS_BEFORE_TRUST : HITS_AFTER_GAP;
-      slice.trustedUntil = isWhole ? tick + TRUSTED_TICKS : Long.MIN_VALUE;
-    }
-  }
+  /** What is known of the pages of one file. */
+  final class MappedFile implements AutoCloseable {
+    private final Path file;
+    private final MappedByteBuffer map;
+    private final IntSupplier usedBytes;
 
-  private void missed(long offset, int length) {
-    coldUntil = currentTick() + COLD_TICKS;
-    if (DiskWaits.areForbidden()) {
-      throw new NotCachedException(() -> fetch(offset, length));
-    }
-    fetch(offset, length);
-  }
+    // By slice.
+    private final long[] trustedUntil;
+    private final int[] hitsToGo;
 
-  private void fetch(long offset, int length) {
-    try {
-      ByteBuffer target = DISCARDED.duplicate().limit(Math.min(length, DISCARDED.capacity()));
-      var unused = Futures.getUnchecked(channel.read(target, offset));
-    } catch (UncheckedExecutionException e) {
-      // The access to the mapped file follows, and reports a closed store or a bad block.
-      LOG.debug("pages not fetched file={} offset={}", file, offset, e);
-    }
-  }
+    /** Opened at the first miss. Unlike a FileChannel, no interrupt closes it. */
+    private @Nullable AsynchronousFileChannel channel;
 
-  @Override
-  public void close() throws IOException {
-    channel.close();
+    private boolean isClosed;
+
+    private MappedFile(Path file, MappedByteBuffer map, IntSupplier usedBytes) {
+      this.file = file;
+      this.map = map;
+      this.usedBytes = usedBytes;
+      this.trustedUntil = new long[(map.capacity() >> SLICE_BITS) + 1];
+      this.hitsToGo = new int[trustedUntil.length];
+      Arrays.fill(trustedUntil, Long.MIN_VALUE);
+      Arrays.fill(hitsToGo, HITS_BEFORE_TRUST);
+    }
+
+    /** Whether a range can be accessed without the disk. The file must be mapped. */
+    boolean isCached(int offset, int length) {
+      int slice = offset >> SLICE_BITS;
+      return tick < trustedUntil[slice] || ask(slice, offset, length);
+    }
+
+    private boolean ask(int slice, int offset, int length) {
+      if (!map.slice(offset, length).isLoaded()) {
+        hitsToGo[slice] = HITS_AFTER_GAP;
+        return false;
+      }
+      if (--hitsToGo[slice] <= 0) {
+        int start = slice << SLICE_BITS;
+        int bytes = Math.min(1 << SLICE_BITS, usedBytes.getAsInt() - start);
+        boolean isWhole = map.slice(start, bytes).isLoaded();
+        hitsToGo[slice] = isWhole ? HITS_BEFORE_TRUST : HITS_AFTER_GAP;
+        trustedUntil[slice] = isWhole ? tick + TRUSTED_TICKS : Long.MIN_VALUE;
+      }
+      return true;
+    }
+
+    /**
+     * Brings a range into the cache. The file may have been closed.
+     *
+     * @throws NotCachedException if the thread must not wait
+     */
+    void await(int offset, int length) {
+      coldUntil = currentTick() + COLD_TICKS;
+      DiskWaits.begin();
+      try {
+        ByteBuffer target = DISCARDED.duplicate().limit(Math.min(length, DISCARDED.capacity()));
+        var unused = Futures.getUnchecked(channel().read(target, offset));
+      } catch (IOException | UncheckedExecutionException e) {
+        // The access to the mapped file follows, and reports a bad block.
+        LOG.debug("pages not fetched file={} offset={}", file, offset, e);
+      }
+    }
+
+    private synchronized AsynchronousFileChannel channel() throws IOException {
+      if (isClosed) {
+        throw new ClosedChannelException();
+      } else if (channel == null) {
+        channel =
+            AsynchronousFileChannel.open(
+                file, Set.of(READ), MoreExecutors.newDirectExecutorService());
+      }
+      return channel;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+      isClosed = true;
+      if (channel != null) {
+        channel.close();
+      }
+    }
   }
 }

@@ -18,10 +18,45 @@ import org.slf4j.LoggerFactory;
 final class Sealer {
   private static final Logger LOG = LoggerFactory.getLogger(Sealer.class);
 
-  private record Pending(Generation generation, Runnable task, CompletableFuture<Boolean> done) {}
-
   private final Executor executor;
-  private @Nullable Pending pending;
+  private @Nullable Task pending;
+
+  /** The sealing of one file, which the first thread to get there does. Thread-safe. */
+  static final class Task implements Runnable {
+    private final Generation generation;
+    private final AtomicBoolean isTaken = new AtomicBoolean();
+    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+
+    private Task(Generation generation) {
+      this.generation = generation;
+    }
+
+    @Override
+    public void run() {
+      if (isTaken.compareAndSet(false, true)) {
+        try {
+          generation.seal();
+          done.complete(true);
+        } catch (Throwable e) {
+          // Otherwise finish() would wait for ever after an Error; it throws this instead.
+          done.completeExceptionally(e);
+        }
+      }
+    }
+
+    /** Returns once the file is sealed, or throws why it could not be. */
+    void finish() throws IOException {
+      run();
+      try {
+        var unused = done.join();
+      } catch (CompletionException e) {
+        if (e.getCause() instanceof StoreDamagedException damage) {
+          throw damage;
+        }
+        throw new IOException("can't seal " + generation.file().getFileName(), e.getCause());
+      }
+    }
+  }
 
   Sealer(Executor executor) {
     this.executor = executor;
@@ -30,43 +65,25 @@ final class Sealer {
   /** Begins to seal a generation, which must stay retained until {@link #finish}. */
   void start(Generation full) throws IOException {
     finish();
-    AtomicBoolean isTaken = new AtomicBoolean();
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    Runnable task =
-        () -> {
-          if (isTaken.compareAndSet(false, true)) {
-            try {
-              full.seal();
-              done.complete(true);
-            } catch (Throwable e) {
-              // Otherwise finish() would wait for ever after an Error; it throws this instead.
-              done.completeExceptionally(e);
-            }
-          }
-        };
-    pending = new Pending(full, task, done);
+    Task task = new Task(full);
+    pending = task;
     executor.execute(task);
   }
 
   boolean isSealing(Generation generation) {
-    return pending != null && pending.generation() == generation;
+    return pending != null && pending.generation == generation;
   }
 
-  /** Returns once the pending file is sealed, or throws why it could not be. */
+  @Nullable Task pending() {
+    return pending;
+  }
+
+  /** Finishes the pending task, if there is one. */
   void finish() throws IOException {
-    if (pending == null) {
-      return;
-    }
-    Pending last = pending;
+    Task last = pending;
     pending = null;
-    last.task().run();
-    try {
-      var unused = last.done().join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof StoreDamagedException damage) {
-        throw damage;
-      }
-      throw new IOException("can't seal " + last.generation().file().getFileName(), e.getCause());
+    if (last != null) {
+      last.finish();
     }
   }
 

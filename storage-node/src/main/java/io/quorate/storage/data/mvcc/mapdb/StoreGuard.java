@@ -24,8 +24,8 @@ final class StoreGuard {
     return failure != null;
   }
 
-  <T extends @Nullable Object> T read(LiveTree current, Function<CurrentTree, T> read) {
-    CurrentTree tree = retain(current);
+  <T extends @Nullable Object> T read(CurrentTree tree, Function<CurrentTree, T> read) {
+    retain(tree);
     try {
       T result = read.apply(tree);
       // A concurrent close may have hidden history that the read needed.
@@ -41,14 +41,12 @@ final class StoreGuard {
     }
   }
 
-  /** Retains the current tree, which the caller must release. */
-  CurrentTree retain(LiveTree current) {
+  /** Retains the tree, which the caller must release. */
+  void retain(CurrentTree tree) {
     requireUsable();
-    @Nullable CurrentTree tree = current.tryRetain();
-    if (tree == null) {
+    if (!tree.tryRetain()) {
       throw failed();
     }
-    return tree;
   }
 
   void mutate(UncheckedIo.Action mutation) {

@@ -145,6 +145,19 @@ record TreeNode(int flags, long link, KeyBlock keys, long[] children, RecordBloc
     return directory(flags, link, KeyBlock.of(bounds), children);
   }
 
+  /** This node with another key in the place of a bound, which must keep the order. */
+  TreeNode withKey(byte[] bound, byte[] replacement) {
+    byte[][] all = keys.toArray(0, keys.count);
+    all[keys.search(bound)] = replacement;
+    return new TreeNode(flags, link, KeyBlock.of(all), children, records);
+  }
+
+  /** This leaf without a high bound that has no record, so that its last record is the bound. */
+  TreeNode boundedByLastRecord() {
+    return leaf(
+        flags | LAST_KEY_TWICE, link, KeyBlock.of(keys.toArray(0, keys.count - 1)), records);
+  }
+
   /** This directory after a child has taken over the keys of the next. */
   TreeNode withoutChildAfter(int child) {
     int bound = firstKey() + child;

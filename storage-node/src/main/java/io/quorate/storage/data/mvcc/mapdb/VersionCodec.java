@@ -2,7 +2,6 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Arrays;
@@ -98,21 +97,5 @@ final class VersionCodec {
     byte[] value = withoutValue ? NOTHING : in.rest();
     return new Version(
         modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, stamp, value);
-  }
-
-  /** Decodes what lies between the flags and the value, without creating an object. */
-  static void decodeHead(int flags, ByteReader in, RowView row) {
-    row.modRevision = in.varint();
-    row.createRevision = row.modRevision - in.varint();
-    row.version = in.varint();
-    row.expiresAtMs = (flags & TIMED) == 0 ? 0 : in.varint();
-    row.leaseId = (flags & TIMED) == 0 ? 0 : in.varint();
-    row.originRevision = (flags & MOVED) == 0 ? 0 : in.varint();
-    if ((flags & STAMPED) == 0) {
-      row.timeMs = 0;
-      row.authorId = 0;
-    } else {
-      Stamp.read(in, row);
-    }
   }
 }

@@ -211,7 +211,7 @@ public final class JRaftEngine implements AutoCloseable {
     JoinPosition joined = joinPosition(groupId, directory);
     JRaftLogStorage logStorage = new JRaftLogStorage(log);
     SnapshotBase snapshots = new SnapshotBase(groupId, directory);
-    machine.recover((index, term) -> logStorage.term(index) == term);
+    machine.recover(logStorage.durableEntries());
     snapshots.prepare(log.firstIndex(), machine);
     checkSnapshot(groupId, log.firstIndex(), snapshots.snapshots());
     FollowerProgress progress = new FollowerProgress();

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.quorate.storage.data.raft.StateMachine;
 import io.quorate.storage.data.raft.log.GroupLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -243,6 +244,20 @@ final class JRaftLogStorage implements LogStorage {
 
   private long knownTerm(long index) {
     return index >= log.firstIndex() ? lastTerm.of(index) : 0;
+  }
+
+  StateMachine.LogEntries durableEntries() {
+    return new StateMachine.LogEntries() {
+      @Override
+      public boolean has(long index, long term) {
+        return index <= log.lastIndex() && term(index) == term;
+      }
+
+      @Override
+      public long firstIndex() {
+        return log.firstIndex();
+      }
+    };
   }
 
   /** The term of an entry; 0 if the log does not have it. */

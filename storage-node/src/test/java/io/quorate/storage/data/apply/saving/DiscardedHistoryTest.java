@@ -18,6 +18,7 @@ import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.StoredHolds;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.LogEntry;
+import io.quorate.storage.data.mvcc.HistoryUsage;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
@@ -86,12 +87,18 @@ final class DiscardedHistoryTest {
         new Command.RemoveTenant(1, KEYS));
   }
 
+  private long historyBytes() {
+    try (StateView view = replica.machine.view()) {
+      return HistoryUsage.sum(view.handle().store().historyUsage().values()).bytesAfter(0);
+    }
+  }
+
   @ParameterizedTest
   @MethodSource("deletions")
-  void theStoreHardlyGrowsDuringADeletion(Command deletion) {
-    long before = replica.machine.upkeep().sizeBytes();
+  void theHistoryHardlyGrowsDuringADeletion(Command deletion) {
+    long before = historyBytes();
     AtomicLong peak = new AtomicLong();
-    onChange(key -> peak.accumulateAndGet(replica.machine.upkeep().sizeBytes(), Math::max));
+    onChange(key -> peak.accumulateAndGet(historyBytes(), Math::max));
 
     long stampMs = deletion instanceof Command.Expire expire ? expire.upToMs() : 0;
     replica.log.add(new LogEntry(stampMs, 0, List.of(deletion, NO_SPACE)));

@@ -20,7 +20,6 @@ class ExternalStoreTest {
   @BeforeEach
   void writeAndStop() throws IOException {
     replica = new SavedReplica(home);
-    replica.hasExternalStore = true;
     replica.put("key", new byte[] {1});
     replica.saveSnapshot();
     replica.put("key", new byte[] {2});

@@ -1,16 +1,14 @@
 package io.quorate.storage.data.apply.saving;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.data.apply.GroupStateMachine;
-import io.quorate.storage.data.apply.InMemorySnapshots;
-import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
-import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
+import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,10 +25,13 @@ final class KilledReplicaTest {
   private List<String> content;
 
   @BeforeEach
-  void write() {
+  void write() throws IOException {
     replica = new SavedReplica(home);
     for (int i = 0; i < 30; i++) {
       replica.put("key" + i % 20, VALUE);
+      if (i == 24) {
+        replica.machine.checkpoints().checkpoint();
+      }
     }
     killed = replica.machine;
     content = replica.content();
@@ -50,34 +51,55 @@ final class KilledReplicaTest {
   }
 
   @Test
-  void itContinuesWithItsStoreAndUsage() {
+  void itContinuesAtItsCheckpointWithItsUsage() {
     replica.start(30);
+
+    assertThat(replica.machine.appliedIndex()).isEqualTo(25);
+    replica.replay();
     assertThat(replica.content()).isEqualTo(content);
     assertThat(replica.machine.usageByTenant()).hasSize(1).isEqualTo(killed.usageByTenant());
   }
 
   @Test
-  void anIncrementBecomesDue() {
-    replica.start(30);
-    assertThat(replica.machine.saver().unsaved().bytes()).isPositive();
+  void aCheckpointWaitsUntilTheLogHasItsEntry() throws Exception {
+    replica.lastDurable = 29;
+    assertThatThrownBy(killed.checkpoints()::checkpoint)
+        .isInstanceOf(IOException.class)
+        .hasMessage("the log does not have entry 30 yet");
+    replica.start(29);
+
+    assertThat(replica.machine.appliedIndex()).isEqualTo(25);
   }
 
   @Test
-  void aStopBeforeTheComparisonWithTheLogLeavesNoTrustedStore() {
-    GroupStateMachine.open(
-            "g1",
-            home.resolve("state"),
-            new MapDbStores(BackgroundRateLimit.UNLIMITED),
-            new InMemorySnapshots(),
-            Runnable::run)
-        .close();
-    replica.start(29);
-    assertRebuiltFromTheLog();
+  void aSnapshotThatTruncatesTheLogNeedsNoRebuild() throws IOException {
+    replica.saveSnapshot();
+    replica.firstIndex = 31;
+    replica.start(30);
+
+    assertThat(replica.content()).isEqualTo(content);
+    assertThat(DurableFiles.list(home.resolve("state")))
+        .containsExactly(home.resolve("state/store-1"));
+  }
+
+  @Test
+  void aStoreThatNeitherTheLogNorTheSnapshotConfirmsIsReplaced() throws IOException {
+    try (SavedReplica restored = new SavedReplica(home.resolve("restored"))) {
+      for (int i = 0; i < 25; i++) {
+        restored.put("other", VALUE);
+      }
+      replica.snapshot = restored.saveSnapshot();
+      replica.firstIndex = 26;
+      replica.start(25);
+
+      assertThat(replica.content()).isEqualTo(restored.content());
+    }
   }
 
   @Test
   void aStoreThatIsAheadOfTheLogIsRebuilt() {
-    replica.start(29);
+    replica.start(24);
+
     assertRebuiltFromTheLog();
   }
 
@@ -89,13 +111,10 @@ final class KilledReplicaTest {
   }
 
   @Test
-  void aTreeThatLostAWriteIsRebuilt() throws IOException {
-    Path tree = home.resolve("state/store-1/current-0.mapdb");
-    byte[] outdated = Files.readAllBytes(tree);
-    replica.put("key0", VALUE);
-    content = replica.content();
-    Files.write(tree, outdated, StandardOpenOption.WRITE);
-    replica.start(31);
+  void aCheckpointThatLostAFileIsRebuilt() throws IOException {
+    Files.delete(home.resolve("state/store-1/tree-0.mapdb"));
+    replica.start(30);
+
     assertRebuiltFromTheLog();
   }
 }

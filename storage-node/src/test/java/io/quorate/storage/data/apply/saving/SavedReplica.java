@@ -16,6 +16,7 @@ import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
+import io.quorate.storage.data.raft.StateMachine;
 import io.quorate.storage.data.raft.StateMachine.SnapshotDone;
 import io.quorate.storage.data.replica.GroupSnapshots;
 import io.quorate.storage.data.snapshot.SnapshotArchive;
@@ -44,12 +45,15 @@ public final class SavedReplica implements AutoCloseable {
   @Nullable Path snapshot;
 
   boolean mayBeIncremental = true;
-  boolean hasExternalStore;
   Executor background = Runnable::run;
 
   /** The first entry that Raft still has. */
   long firstIndex;
 
+  /** How far the log has the entries that are applied after the start. */
+  volatile long lastDurable = Long.MAX_VALUE;
+
+  private boolean isStarted;
   private int snapshots;
 
   public SavedReplica(Path home) {
@@ -79,16 +83,26 @@ public final class SavedReplica implements AutoCloseable {
     machine =
         GroupStateMachine.open(
             "g1", home.resolve("state"), stores, files, task -> background.execute(task));
-    if (hasExternalStore) {
-      machine.requireLogCheck();
-    }
-    machine.recover((index, term) -> index >= firstIndex && index <= lastIndex);
+    isStarted = false;
+    machine.recover(
+        new StateMachine.LogEntries() {
+          @Override
+          public boolean has(long index, long term) {
+            return index >= firstIndex && index <= (isStarted ? lastDurable : lastIndex);
+          }
+
+          @Override
+          public long firstIndex() {
+            return firstIndex;
+          }
+        });
+    isStarted = true;
     if (snapshot != null && !(machine.canStartFrom(snapshot) && machine.loadSnapshot(snapshot))) {
       throw new AssertionError("the snapshot is damaged");
     }
   }
 
-  /** Stops without a clean close of the store. */
+  /** Stops, and loses the store. */
   void crash() {
     machine.fail(new IllegalStateException("a simulated crash"));
     machine.close();

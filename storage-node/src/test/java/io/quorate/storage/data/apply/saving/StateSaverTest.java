@@ -175,9 +175,7 @@ final class StateSaverTest {
   void aCrashedReplicaStartsAtItsLastIncrementButNotAheadOfItsLog() {
     for (int entry = 0; entry < 3; entry++) {
       put(entry, 1);
-      assertThat(saver().unsaved().bytes()).isGreaterThan(1_000);
       saver().saveIncrement();
-      assertThat(saver().unsaved().bytes()).isZero();
     }
     put(3, 1);
 

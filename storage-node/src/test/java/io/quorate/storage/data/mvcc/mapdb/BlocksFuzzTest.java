@@ -33,7 +33,7 @@ class BlocksFuzzTest {
 
   @AfterEach
   void closeHistory() throws IOException {
-    history.close(false);
+    history.close();
   }
 
   /** Chunks of the input, each after its length, are a key to look up, keys and records. */
@@ -122,7 +122,7 @@ class BlocksFuzzTest {
     Version version = new Version(7, 3, 2, 0, 0, left);
     if (history.usedBytes() + 2 * HistoryLog.recordBytes(left, version) + right.length
         > HISTORY_BYTES) {
-      history.close(false);
+      history.close();
       makeHistory();
     }
     HistoryRecord first = history.record(history.append(left, 9, version, Stamp.NONE));

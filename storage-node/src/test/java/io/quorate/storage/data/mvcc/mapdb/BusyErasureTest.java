@@ -2,13 +2,13 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An erasure with the default limits, during each of whose pauses very many keys are created. */
 final class BusyErasureTest {
   private static final int KEYS = 30_000;
-  private static final int KEYS_PER_PAUSE = 10_000;
+  private static final int KEYS_PER_PAUSE = 4_000;
 
   private MvccStore store;
   private int written;
 
   @ParameterizedTest
-  @ValueSource(strings = {"behind the scan ", "the scan has yet to reach "})
+  @ValueSource(strings = {"behind the search ", "the search has yet to reach "})
   void itEndsAlthoughKeysAreCreatedFasterThanTheyAreCopied(String prefix, @TempDir Path directory)
       throws IOException {
     BackgroundRateLimit pace =
@@ -34,13 +34,11 @@ final class BusyErasureTest {
       store = opened;
       create("key", KEYS);
 
-      assertThat(store.erase(0)).isTrue();
+      assertThat(store.erase(0, new DirectWriter(store))).isTrue();
 
       assertThat(written).isGreaterThan(2 * KEYS);
-      assertThat(directory.resolve("current-0.mapdb")).doesNotExist();
-      AtomicInteger keys = new AtomicInteger();
-      store.forEachLatest(row -> keys.incrementAndGet());
-      assertThat(keys).hasValue(written);
+      assertThat(directory.resolve("tree-0.mapdb")).doesNotExist();
+      assertThat(store.latestKeys(new byte[0], new byte[0], 2 * written)).hasSize(written);
     }
   }
 

@@ -4,6 +4,7 @@ import static io.quorate.storage.data.mvcc.Mutator.bytes;
 import static io.quorate.storage.data.mvcc.Mutator.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
@@ -61,48 +62,52 @@ final class ConcurrentReadersTest {
   }
 
   @Test
-  void everyReaderFindsTheWholeSumWhileTheFileIsRebuiltAgainAndAgain()
+  void everyReaderFindsTheWholeSumWhileRecordsMoveAndSegmentsAreDeleted()
       throws InterruptedException, ExecutionException {
-    RebuildPolicy always =
-        new RebuildPolicy(
-            BackgroundRateLimit.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT);
-    MvccStore store = new MapDbStores(always, MergePolicy.DEFAULT).create(directory.resolve("g"));
+    MvccStore store =
+        new MapDbStores(
+                BackgroundRateLimit.UNLIMITED, new SegmentPolicy(32 << 10, 0), MergePolicy.DEFAULT)
+            .create(directory.resolve("g"));
+    DirectWriter writer = new DirectWriter(store);
     AtomicBoolean isOver = new AtomicBoolean();
-    ExecutorService rebuilder = Executors.newSingleThreadExecutor();
-    Future<Integer> rebuilds =
-        rebuilder.submit(
+    ExecutorService cleaner = Executors.newSingleThreadExecutor();
+    Future<Integer> rounds =
+        cleaner.submit(
             () -> {
               int count = 0;
-              while (!isOver.get()) {
-                store.reclaim().orElseThrow().run();
-                count++;
+              for (; !isOver.get(); count++) {
+                writer.checkpoint();
+                store.clean(true, () -> {});
               }
               return count;
             });
     try {
-      readersOf(store, () -> isOver.set(true), rebuilds);
-      assertThat(rebuilds.get()).isGreaterThan(3);
-      assertThat(directory.resolve("g/current-" + rebuilds.get() + ".mapdb")).exists();
+      readersOf(store, writer, () -> isOver.set(true), rounds);
+      assertThat(rounds.get()).isGreaterThan(3);
+      assertThat(directory.resolve("g/tree-1.mapdb")).doesNotExist();
     } finally {
       isOver.set(true);
-      rebuilder.shutdown();
+      cleaner.shutdown();
     }
   }
 
   private void readersOf(MvccStore store) throws InterruptedException, ExecutionException {
-    readersOf(store, () -> {}, CompletableFuture.completedFuture(0));
+    readersOf(store, new DirectWriter(store), () -> {}, CompletableFuture.completedFuture(0));
   }
 
   /** Closes the store after what goes on beside was told to end, and has ended. */
-  private void readersOf(MvccStore store, Runnable end, Future<?> beside)
+  private void readersOf(MvccStore store, DirectWriter writer, Runnable end, Future<?> beside)
       throws InterruptedException, ExecutionException {
     Mutator write = new Mutator(store);
     Random random = new Random(1);
-    write.next();
-    for (int i = 0; i < ACCOUNTS; i++) {
-      write.put(bytes(account(i)), value(10, random));
-    }
-    write.publish();
+    writer.betweenWrites(
+        () -> {
+          write.next();
+          for (int i = 0; i < ACCOUNTS; i++) {
+            write.put(bytes(account(i)), value(10, random));
+          }
+          write.publish();
+        });
 
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RUN_MS);
     AtomicLong checked = new AtomicLong();
@@ -125,13 +130,13 @@ final class ConcurrentReadersTest {
     }
     try {
       while (System.nanoTime() < endNanos) {
-        transfer(store, write, random);
+        writer.betweenWrites(() -> transfer(store, write, random));
         if (store.position().revision() % 500 < 3) {
           write.compactTo(store.position().revision() - 20).publish();
           try (PinnedView view = store.pin()) {
             Future<Long> pinned = readers.submit(() -> sum(view));
             while (!pinned.isDone()) {
-              transfer(store, write, random);
+              writer.betweenWrites(() -> transfer(store, write, random));
             }
             assertThat(pinned.get()).isEqualTo(SUM);
           }

@@ -6,6 +6,7 @@ import static io.quorate.storage.data.mvcc.mapdb.TenantHistory.key;
 import static io.quorate.storage.data.mvcc.mapdb.TenantHistory.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.Keyspaces;
 import io.quorate.storage.data.mvcc.Mutator;
@@ -32,7 +33,7 @@ final class CreationRunTest {
   @TempDir Path directory;
 
   private final MvccStores stores =
-      new MapDbStores(RebuildPolicy.of(BackgroundRateLimit.UNLIMITED), new MergePolicy(1));
+      new MapDbStores(BackgroundRateLimit.UNLIMITED, SegmentPolicy.DEFAULT, new MergePolicy(1));
   private MvccStore real;
   private MvccStore model;
 
@@ -73,8 +74,8 @@ final class CreationRunTest {
   }
 
   private void reopen() {
-    real.close();
-    real = stores.openTrusted(directory).orElseThrow();
+    DirectWriter.saveAndClose(real);
+    real = stores.open(directory).orElseThrow();
   }
 
   private void compareWatch(KeyRange range, long after) {

@@ -1,7 +1,9 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cleanly closed store with a damaged file is not trusted, or fails when the damage is read. */
+/** A checkpoint with a damaged file is not opened, or fails when the damage is read. */
 final class DamageTest {
   @TempDir Path temporary;
 
@@ -37,11 +39,11 @@ final class DamageTest {
     older = temporary.resolve("older");
     MvccStore store = stores.create(sound);
     write(store, "one");
-    store.close();
+    DirectWriter.saveAndClose(store);
     copy(sound, older);
-    store = stores.openTrusted(sound).orElseThrow();
+    store = stores.open(sound).orElseThrow();
     write(store, "two");
-    store.close();
+    DirectWriter.saveAndClose(store);
   }
 
   private static void write(MvccStore store, String value) {
@@ -76,7 +78,7 @@ final class DamageTest {
     Path victim = temporary.resolve("victim");
     copy(sound, victim);
     damage.to(victim.resolve(name.getFileName()));
-    assertThat(stores.openTrusted(victim)).as("%s", name).isEmpty();
+    assertThat(stores.open(victim)).as("%s", name).isEmpty();
     for (Path file : files(victim)) {
       Files.delete(file);
     }
@@ -87,7 +89,7 @@ final class DamageTest {
     assertThat(files(sound)).hasSizeGreaterThanOrEqualTo(4);
     Path copy = temporary.resolve("copy");
     copy(sound, copy);
-    stores.openTrusted(copy).orElseThrow().close();
+    stores.open(copy).orElseThrow().close();
   }
 
   @Test
@@ -117,7 +119,7 @@ final class DamageTest {
 
   /** Empty if damage was found. */
   private Optional<List<String>> scrubbedRows(Path directory) {
-    Optional<MvccStore> store = stores.openTrusted(directory);
+    Optional<MvccStore> store = stores.open(directory);
     try {
       store.ifPresent(opened -> opened.verifyFiles(bytes -> {}));
       return store.map(opened -> Mutator.rows(opened.pin()));
@@ -125,18 +127,8 @@ final class DamageTest {
       assertThat(e).hasCauseInstanceOf(StoreDamagedException.class);
       return Optional.empty();
     } finally {
-      store.ifPresent(MvccStore::abandon);
+      store.ifPresent(MvccStore::close);
     }
-  }
-
-  @Test
-  void aTreeThatWasInUseDoesNotFitItsEarlierMarker() throws IOException {
-    MvccStore store = stores.openTrusted(sound).orElseThrow();
-    Path inUse = Files.copy(sound.resolve("current-0.mapdb"), temporary.resolve("in-use"));
-    store.close();
-    requireFound(
-        Path.of("current-0.mapdb"),
-        file -> Files.copy(inUse, file, StandardCopyOption.REPLACE_EXISTING));
   }
 
   @Test
@@ -169,24 +161,28 @@ final class DamageTest {
   }
 
   @Test
-  void anOldCopyOfAFileIsFound() throws IOException {
-    for (Path name : List.of(Path.of("trusted"), Path.of("current-0.mapdb"))) {
-      requireFound(
-          name,
-          file -> {
-            Files.delete(file);
-            Files.copy(older.resolve(name), file);
-          });
-    }
+  void anotherSegmentUnderTheSameNameIsFound() throws IOException {
+    requireFound(
+        Path.of("tree-1.mapdb"),
+        file ->
+            Files.copy(older.resolve("tree-0.mapdb"), file, StandardCopyOption.REPLACE_EXISTING));
   }
 
   @Test
-  void aKilledStoreIsNotTrusted() throws IOException {
-    MvccStore store = stores.openTrusted(sound).orElseThrow();
-    write(store, "three");
-    Path asKilled = temporary.resolve("killed");
-    copy(sound, asKilled);
-    assertThat(stores.openTrusted(asKilled)).isEmpty();
-    store.close();
+  void aScrubFindsDamageInWhatOnlyTheNextStartWouldRead() throws IOException {
+    for (String name : List.of(StoreManifest.NAME, "tree-1.mapdb")) {
+      Path victim = temporary.resolve("open-" + name);
+      copy(sound, victim);
+      try (MvccStore store = stores.open(victim).orElseThrow();
+          RandomAccessFile file = new RandomAccessFile(victim.resolve(name).toFile(), "rw")) {
+        file.seek(file.length() - 1);
+        int last = file.read();
+        file.seek(file.length() - 1);
+        file.write(last ^ 1);
+
+        assertThatThrownBy(() -> store.verifyFiles(bytes -> {}))
+            .hasCauseInstanceOf(StoreDamagedException.class);
+      }
+    }
   }
 }

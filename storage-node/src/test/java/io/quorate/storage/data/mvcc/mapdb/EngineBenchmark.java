@@ -2,6 +2,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.op.Limits;
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.Position;
@@ -48,8 +49,8 @@ final class EngineBenchmark {
       MapDbStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
       MvccStore store = stores.create(directory);
       new EngineBenchmark(store, keys).run();
-      time("close", 1, store::close);
-      time("openTrusted", 1, () -> stores.openTrusted(directory).orElseThrow().close());
+      time("checkpoint and close", 1, () -> DirectWriter.saveAndClose(store));
+      time("open", 1, () -> stores.open(directory).orElseThrow().close());
     }
   }
 
@@ -103,8 +104,8 @@ final class EngineBenchmark {
             }
           });
     }
-    history.discard();
-    CurrentTree tree = TreeFiles.create(directory.resolve("history.mapdb"));
+    history.close();
+    CurrentTree tree = TreeFiles.create(RecordStore.create(directory, SegmentPolicy.DEFAULT));
     for (int round = 0; round < 2; round++) {
       int base = round * OPERATIONS;
       time(
@@ -117,7 +118,7 @@ final class EngineBenchmark {
             }
           });
     }
-    tree.discard();
+    tree.release();
   }
 
   private interface Step {

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.mapdb.DBException;
 
 /**
  * An interrupt stands for a full disk: both fail the write that grows a file with an IOException.
@@ -38,7 +37,7 @@ final class FailedLoadTest {
     assertThatThrownBy(
             () -> stores.load(directory, new Position(1, 1, 1, 1, 0, 0, 0), interruptingRows(8)))
         .isInstanceOf(StoreFailedException.class)
-        .hasCauseInstanceOf(DBException.VolumeIOError.class);
+        .hasRootCauseInstanceOf(IOException.class);
   }
 
   /** A file that stays mapped keeps its disk space after its deletion. */

@@ -46,7 +46,7 @@ final class HistoryDamageTest {
 
   @AfterEach
   void discard() {
-    history.discard();
+    history.close();
   }
 
   private static byte[] keyOf(int revision) {

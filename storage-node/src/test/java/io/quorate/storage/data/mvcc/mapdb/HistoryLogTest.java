@@ -25,7 +25,7 @@ final class HistoryLogTest {
     log.sync(1, end);
     assertThat(file).hasSize(end + 8);
 
-    log.close(false);
+    log.close();
     assertThatNoException().isThrownBy(() -> log.sync(1, end));
   }
 }

@@ -45,7 +45,7 @@ final class HistorySortTest {
         records[i] = log.record(log.append(key, revision + 1L, version, Stamp.NONE));
       }
     } finally {
-      log.close(false);
+      log.close();
     }
     return records;
   }

@@ -10,6 +10,7 @@ import static io.quorate.storage.data.mvcc.mapdb.TenantHistory.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.Keyspaces;
 import io.quorate.storage.data.mvcc.Mutator;
@@ -41,7 +42,7 @@ final class HistoryTest {
   @TempDir Path directory;
 
   private final MvccStores stores =
-      new MapDbStores(RebuildPolicy.of(BackgroundRateLimit.UNLIMITED), new MergePolicy(1));
+      new MapDbStores(BackgroundRateLimit.UNLIMITED, SegmentPolicy.DEFAULT, new MergePolicy(1));
   private final Random random = new Random(1);
 
   /** One write in fifty is the quiet tenant's, and a tenth of the writes go to one hot key. */
@@ -106,10 +107,11 @@ final class HistoryTest {
     compare(real, model);
     assertThat(changed(real, 10_000, 40_000)).isEqualTo(changed(model, 10_000, 40_000));
 
-    real.close();
-    real = stores.openTrusted(directory).orElseThrow();
+    DirectWriter.saveAndClose(real);
+    real = stores.open(directory).orElseThrow();
     assertThat(files()).isEqualTo(3);
     real.reclaim().orElseThrow().run();
+    DirectWriter.save(real);
     assertThat(files()).isEqualTo(1);
     compare(real, model);
 
@@ -130,8 +132,8 @@ final class HistoryTest {
   void compactingOneTenantFreesItsSpaceAndLeavesItsNeighbourReadable() {
     MvccStore first = stores.create(directory);
     long last = fill(first, 40_000);
-    first.close();
-    try (MvccStore store = stores.openTrusted(directory).orElseThrow()) {
+    DirectWriter.saveAndClose(first);
+    try (MvccStore store = stores.open(directory).orElseThrow()) {
       KeyRange quiet = range(QUIET, 0, KEYS);
       List<String> before = changes(store, quiet, 0, 10_000);
       long bytes = store.historyUsage().get(Keyspaces.ofTenant(BUSY)).bytesAfter(0);
@@ -162,8 +164,8 @@ final class HistoryTest {
   void pinsAndKeptChangesOutlastATenantsCompaction() {
     MvccStore first = stores.create(directory);
     long last = fill(first, 5_000);
-    first.close();
-    try (MvccStore store = stores.openTrusted(directory).orElseThrow()) {
+    DirectWriter.saveAndClose(first);
+    try (MvccStore store = stores.open(directory).orElseThrow()) {
       List<String> rows = rows(store);
       List<String> changed = changed(store, 4_000, last);
       store.keepChangesAfter(4_000);
@@ -215,7 +217,7 @@ final class HistoryTest {
     assertThat(files()).isEqualTo(2);
     new HistoryMaintenance(history, new MergePolicy(1), () -> 5_000).merge(bytes -> {});
     assertThat(files()).isEqualTo(1);
-    history.discard();
+    history.close();
   }
 
   @Test
@@ -245,8 +247,8 @@ final class HistoryTest {
       write.next();
       write.put("k", "v").publish();
     }
-    first.close();
-    try (MvccStore store = stores.openTrusted(directory).orElseThrow()) {
+    DirectWriter.saveAndClose(first);
+    try (MvccStore store = stores.open(directory).orElseThrow()) {
       assertThat(rows(store).get(0).split(" ", -1)).hasSize(301);
     }
   }

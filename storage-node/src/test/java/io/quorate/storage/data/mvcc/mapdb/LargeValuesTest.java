@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.op.Limits;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
@@ -21,8 +22,8 @@ class LargeValuesTest {
   private final CurrentTree tree;
   private final LargeValues large;
 
-  LargeValuesTest(@TempDir Path directory) {
-    tree = TreeFiles.create(directory.resolve("tree"));
+  LargeValuesTest(@TempDir Path directory) throws IOException {
+    tree = TreeFiles.create(RecordStore.create(directory, SegmentPolicy.DEFAULT));
     large = new LargeValues((CheckedStore) tree.tree.getStore());
   }
 

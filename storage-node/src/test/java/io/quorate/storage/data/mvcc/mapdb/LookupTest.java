@@ -3,6 +3,8 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.storage.data.mvcc.Mutator;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +26,7 @@ final class LookupTest {
   }
 
   @Test
-  void aDescentReadsOneNodeOfEachLevel() {
+  void aDescentReadsOneNodeOfEachLevel() throws IOException {
     List<byte[]> keys = shuffledKeys(600, 1);
     CurrentTree tree = treeOf(keys.subList(0, 400));
     CheckedStore store = store(tree);
@@ -44,7 +46,7 @@ final class LookupTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 400})
-  void aRemovalWritesTheSameBytesAsMapDb(int count) {
+  void aRemovalWritesTheSameBytesAsMapDb(int count) throws IOException {
     CurrentTree own = treeOf(shuffledKeys(count, 1));
     CurrentTree reference = treeOf(shuffledKeys(count, 1));
     int leftToMapDb = 0;
@@ -79,8 +81,12 @@ final class LookupTest {
   }
 
   /** A tree in which each key is its own record. */
-  private CurrentTree treeOf(List<byte[]> keys) {
-    CurrentTree tree = TreeFiles.create(directory.resolve("tree" + trees.size()));
+  private CurrentTree treeOf(List<byte[]> keys) throws IOException {
+    CurrentTree tree =
+        TreeFiles.create(
+            RecordStore.create(
+                Files.createDirectory(directory.resolve("tree" + trees.size())),
+                SegmentPolicy.DEFAULT));
     trees.add(tree);
     keys.forEach(key -> tree.tree.put(key, key));
     return tree;

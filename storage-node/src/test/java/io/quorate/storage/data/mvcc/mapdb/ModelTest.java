@@ -2,6 +2,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
@@ -321,11 +322,9 @@ final class ModelTest {
 
   private void reopen() {
     unpin();
-    real.close();
-    model.close();
-    use(
-        realStores.openTrusted(directory).orElseThrow(),
-        modelStores.openTrusted(directory).orElseThrow());
+    DirectWriter.saveAndClose(real);
+    DirectWriter.saveAndClose(model);
+    use(realStores.open(directory).orElseThrow(), modelStores.open(directory).orElseThrow());
     compareAll();
   }
 

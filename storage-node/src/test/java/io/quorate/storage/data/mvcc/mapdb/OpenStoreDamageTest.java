@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
@@ -12,15 +13,16 @@ import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,10 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class OpenStoreDamageTest {
-  /** Where MapDB 3.1 has the number of its records, and its index of eight bytes for each. */
-  private static final int LAST_RECID_AT = 32;
-
-  private static final int INDEX_AT = 32_880;
   private static final int KEYS = 120;
 
   @TempDir Path directory;
@@ -53,10 +51,10 @@ final class OpenStoreDamageTest {
 
   @AfterEach
   void abandon() {
-    store.abandon();
+    store.close();
   }
 
-  /** Values of many sizes, so that MapDB's free lists are in use. */
+  /** Values of many sizes, so that free slots are reused. */
   private void write(Random random) {
     Mutator write = new Mutator(store);
     long revision = write.next();
@@ -91,7 +89,14 @@ final class OpenStoreDamageTest {
   }
 
   private Path tree() {
-    return directory.resolve("current-0.mapdb");
+    return directory.resolve("tree-0.mapdb");
+  }
+
+  /** The used part of the open segment, which is sparse. */
+  private byte[] head() throws IOException {
+    try (InputStream in = Files.newInputStream(tree())) {
+      return in.readNBytes(1 << 20);
+    }
   }
 
   private void flip(long at, int bit) throws IOException {
@@ -103,9 +108,9 @@ final class OpenStoreDamageTest {
     }
   }
 
-  /** Flips a bit in every copy of a text; MapDB leaves old copies in its free space. */
+  /** Flips a bit in every copy of a text; free slots have old copies. */
   private void flipAll(String text) throws IOException {
-    String content = Files.readString(tree(), ISO_8859_1);
+    String content = new String(head(), ISO_8859_1);
     assertThat(content.indexOf(text)).isPositive();
     for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
       flip(at + 1, 0);
@@ -161,14 +166,19 @@ final class OpenStoreDamageTest {
 
   @Test
   void aScrubReachesEveryRecordThatAReadNeeds() throws IOException {
-    ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(tree()));
+    DirectWriter.save(store);
+    Segment.Listing listed =
+        StoreManifest.parse(Files.readAllBytes(directory.resolve(StoreManifest.NAME)))
+            .segments()
+            .get(0);
+    ByteBuffer list = ByteBuffer.wrap(head()).position(listed.slotBytes());
     int found = 0;
-    // The earlier records are MapDB's catalog, which is read only when the file is opened.
-    for (long recid = 9; recid <= file.getLong(LAST_RECID_AT) >>> 3; recid++) {
-      long entry = file.getLong(INDEX_AT + 8 * (int) (recid - 1));
-      long size = entry >>> 48;
-      if (size >= 6 && size <= 65_520) {
-        flip((entry & 0xFFFF_FFFF_FFF0L) + size / 2, 3);
+    while (list.hasRemaining()) {
+      int id = list.getInt();
+      int middle = list.getInt() + list.getInt() / 2;
+      // The earlier records are MapDB's catalog, which is read only when the tree is opened.
+      if (id >= 9) {
+        flip(middle, 3);
         assertDamaged(
             () -> {
               store.verifyFiles(bytes -> {});
@@ -183,16 +193,17 @@ final class OpenStoreDamageTest {
   }
 
   @Test
-  void flipsInTheIndexAndTheFreeListsGiveNoWrongResult() throws IOException {
-    List<Integer> places = structure(ByteBuffer.wrap(Files.readAllBytes(tree())));
+  void flipsBesideWritesAndCleaningGiveNoWrongResult() throws IOException {
+    byte[] content = head();
+    int[] places = IntStream.range(0, content.length).filter(at -> content[at] != 0).toArray();
     Random random = new Random(3);
     int failures = 0;
     for (int round = 0; round < 40; round++) {
-      flip(places.get(random.nextInt(places.size())), random.nextInt(8));
+      flip(places[random.nextInt(places.length)], random.nextInt(8));
       try {
+        DirectWriter writer = new DirectWriter(store);
+        assertThat(store.erase(0, writer)).isTrue();
         readAll();
-        write(random);
-        var unused = store.reclaim();
         write(random);
         readAll();
       } catch (StoreFailedException e) {
@@ -202,21 +213,5 @@ final class OpenStoreDamageTest {
       create();
     }
     assertThat(failures).isGreaterThan(10);
-  }
-
-  /** The bytes in use of MapDB's header, its index, and the first chunk of each free list. */
-  private static List<Integer> structure(ByteBuffer file) {
-    List<Integer> places = new ArrayList<>();
-    for (int at = 24; at < INDEX_AT + 8 * (file.getLong(LAST_RECID_AT) >>> 3); at += 8) {
-      long word = file.getLong(at);
-      for (int i = 0; i < 8 && word > 15; i++) {
-        places.add(at + i);
-      }
-      boolean isFreeList = at >= 64 && at < INDEX_AT - 16;
-      for (int i = 0; isFreeList && i < word >>> 48; i++) {
-        places.add((int) (word & 0xFFFF_FFFF_FFF0L) + i);
-      }
-    }
-    return places;
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.DiskWaits;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.NotCachedException;
@@ -39,7 +40,6 @@ final class PageCacheTest {
   @TempDir(factory = TempDirFactory.Standard.class)
   Path directory;
 
-  @SuppressWarnings("NullAway.Init")
   private MvccStore store;
 
   @BeforeEach
@@ -48,14 +48,17 @@ final class PageCacheTest {
       List<byte[]> keys = IntStream.range(0, KEYS).mapToObj(PageCacheTest::key).toList();
       loaded.putSorted(keys, (key, previous) -> version(1, key));
       loaded.publish(new Position(1, 1, 1, 0, 0, KEYS, 0));
+      DirectWriter.save(loaded);
     }
-    Path tree = directory.resolve("current-0.mapdb");
+    Path tree = directory.resolve("tree-0.mapdb");
     Process drop = new ProcessBuilder("dd", "if=" + tree, "iflag=nocache", "count=0").start();
     assertThat(drop.waitFor()).isZero();
-    store = stores.openTrusted(directory).orElseThrow();
+    store = stores.open(directory).orElseThrow();
     try (FileChannel file = FileChannel.open(tree)) {
       boolean isCached = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size()).isLoaded();
-      assumeTrue(!isCached, "the file system keeps its files in memory");
+      boolean isRequired = "required".equals(System.getenv("QUORATE_FAULT_TESTS"));
+      assumeTrue(!isCached || isRequired, "the file system keeps its files in memory");
+      assertThat(isCached).as("the tree is still cached").isFalse();
     }
   }
 
@@ -69,12 +72,11 @@ final class PageCacheTest {
     assertThatThrownBy(() -> DiskWaits.forbid(() -> get(MIDDLE)))
         .isInstanceOf(NotCachedException.class);
     assertThat(store.isCold()).isTrue();
-    assertThat(DiskWaits.areForbidden()).isFalse();
 
-    assertThat(DiskWaits.preload(() -> get(MIDDLE))).isBetween(1, 12);
+    assertThat(DiskWaits.count(() -> get(MIDDLE))).isBetween(1, 12);
 
     assertThat(DiskWaits.forbid(() -> get(MIDDLE)).value()).isEqualTo(value(1, key(MIDDLE)));
-    assertThat(DiskWaits.preload(() -> get(MIDDLE))).isZero();
+    assertThat(DiskWaits.count(() -> get(MIDDLE))).isZero();
   }
 
   @Test
@@ -100,7 +102,7 @@ final class PageCacheTest {
     assertThat(Thread.interrupted()).isTrue();
 
     assertThat(read.value()).isEqualTo(value(1, key(MIDDLE)));
-    assertThat(DiskWaits.preload(() -> get(MIDDLE / 2))).isBetween(1, 12);
+    assertThat(DiskWaits.count(() -> get(MIDDLE / 2))).isBetween(1, 12);
   }
 
   private Version get(int number) {

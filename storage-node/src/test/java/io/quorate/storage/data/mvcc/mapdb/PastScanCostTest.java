@@ -44,7 +44,7 @@ final class PastScanCostTest {
       assertThat(store.scan(new byte[0], new byte[0], past, counted)).hasSize(1);
       assertThat(skipped.sum()).isEqualTo(10_000L * (Work.VISITED_ROW + "new".length()));
     } finally {
-      store.abandon();
+      store.close();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.key.KeptNames;
 import io.quorate.storage.data.mvcc.CompactRevisions;
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.Keyspaces;
 import io.quorate.storage.data.mvcc.Mutator;
@@ -38,7 +39,7 @@ final class StoreErasureTest {
 
   @AfterEach
   void release() {
-    store.abandon();
+    store.close();
   }
 
   /** Leaves the secret beside history that is still needed, and returns the last revision. */
@@ -47,7 +48,7 @@ final class StoreErasureTest {
     write.next();
     write.put("key", SECRET);
     write.publish();
-    // A value of the same size overwrites the record in place, which copies it to the undo log.
+    DirectWriter.save(store);
     write.next();
     write.put("key", "x".repeat(SECRET.length()));
     write.next();
@@ -74,9 +75,9 @@ final class StoreErasureTest {
   void aCompactedValueLeavesAllFiles() throws IOException {
     long revision = purge();
     List<String> content = StoreWorkload.content(store);
-    assertThat(filesWithSecret()).contains("history-0.log", UndoLog.NAME, "current-0.mapdb");
+    assertThat(filesWithSecret()).contains("history-1.log", "tree-0.mapdb");
 
-    assertThat(store.erase(revision)).isTrue();
+    assertThat(store.erase(revision, new DirectWriter(store))).isTrue();
 
     assertThat(filesWithSecret()).isEmpty();
     assertThat(StoreWorkload.content(store)).isEqualTo(content);
@@ -104,7 +105,7 @@ final class StoreErasureTest {
       assertThat(Mutator.rows(pin).toString()).contains("harmless", "old").doesNotContain(SECRET);
     }
 
-    assertThat(store.erase(finished)).isTrue();
+    assertThat(store.erase(finished, new DirectWriter(store))).isTrue();
 
     assertThat(filesWithSecret()).isEmpty();
     store.verifyFiles(bytes -> {});
@@ -116,51 +117,79 @@ final class StoreErasureTest {
   void anOlderPinDelaysTheErasure() throws IOException {
     MvccStore.PinnedView pin = store.pin();
     long revision = purge();
-    assertThat(store.erase(revision)).isFalse();
+    assertThat(store.erase(revision, new DirectWriter(store))).isFalse();
     pin.close();
-    assertThat(store.erase(revision)).isTrue();
+    assertThat(store.erase(revision, new DirectWriter(store))).isTrue();
     assertThat(filesWithSecret()).isEmpty();
   }
 
   @Test
-  void aDistrustedStoreGetsNoNewUndoLog() throws IOException {
-    assertThat(store.erase(purge())).isTrue();
-    store.distrust();
-    new Mutator(store).publish();
-    assertThat(stores.rollBack(directory)).isEmpty();
+  void theNamesOfDeletedKeysLeaveTheBoundsOfTheTree() throws IOException {
+    Mutator write = new Mutator(store);
+    write.next();
+    for (int i = 0; i < 6_000; i++) {
+      write.put(name(i), "value");
+    }
+    long deleted = write.next();
+    for (int i = 0; i < 6_000; i++) {
+      if (name(i).contains(SECRET)) {
+        write.delete(name(i));
+      }
+    }
+    write.compactTo(deleted).publish();
+    List<String> content = StoreWorkload.content(store);
+
+    assertThat(store.erase(deleted, new DirectWriter(store))).isTrue();
+
+    assertThat(filesWithSecret()).isEmpty();
+    assertThat(StoreWorkload.content(store)).isEqualTo(content);
+    write.next();
+    for (int i = 0; i < 6_000; i++) {
+      assertThat(store.latest(Mutator.bytes(name(i))) == null).isEqualTo(name(i).contains(SECRET));
+      write.put(name(i), "again");
+    }
+    write.publish();
+    assertThat(store.latestKeys(new byte[0], new byte[0], 7_000)).hasSize(6_000);
+  }
+
+  /** Single secret names and long rows of them lie between the others. */
+  private static String name(int number) {
+    return (10_000 + number) + (number % 3 > 0 || number / 500 % 3 == 0 ? SECRET : "");
   }
 
   @Test
-  void erasuresBesideWritesChangeNothingAndAKillIsRolledBack() throws IOException {
+  void erasuresBesideWritesChangeNothingAndLeaveACheckpoint() throws IOException {
     StoreWorkload workload = new StoreWorkload(store);
     workload.runUpTo(100);
     Mutator compact = new Mutator(store);
     compact.compactTo(50).publish();
-    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(store));
+    DirectWriter writer = new DirectWriter(store);
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(store, writer));
     do {
-      assertThat(store.erase(100)).isTrue();
+      assertThat(store.erase(100, writer)).isTrue();
     } while (!writes.isDone());
     writes.join();
-    new Mutator(store).publish();
+    writer.checkpoint();
     var unused = new StoreWorkload(store).step();
+    store.close();
 
     MvccStore model = new InMemoryStores().create(directory);
     new StoreWorkload(model).runUpTo(100);
-    write(model);
-    MvccStore rolledBack = stores.rollBack(directory).orElseThrow();
-    try {
-      assertThat(StoreWorkload.content(rolledBack)).isEqualTo(StoreWorkload.content(model));
-    } finally {
-      rolledBack.abandon();
-    }
+    write(model, new DirectWriter(model));
+    store = stores.open(directory).orElseThrow();
+    assertThat(StoreWorkload.content(store)).isEqualTo(StoreWorkload.content(model));
   }
 
-  private static void write(MvccStore target) {
+  private static void write(MvccStore target, DirectWriter writer) {
     Mutator write = new Mutator(target);
     for (int i = 0; i < 3_000; i++) {
-      write.next();
-      write.put("key" + i % 200, "value" + i);
-      write.compactTo(50 + i / 100).publish();
+      int number = i;
+      writer.betweenWrites(
+          () -> {
+            write.next();
+            write.put("key" + number % 200, "value" + number).delete("key" + (number + 50) % 200);
+            write.compactTo(50 + number / 100).publish();
+          });
     }
   }
 }

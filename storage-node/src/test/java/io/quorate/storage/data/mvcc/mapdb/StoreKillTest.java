@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.storage.Await;
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A process that writes to a store is killed at random instants. Each time, the store is rolled
- * back to a published state with its whole history. More kills by {@code -Dtest.kills=200}.
+ * A process that writes to a store is killed at random instants. Each time, the store opens at a
+ * checkpoint with its whole history. More kills by {@code -Dtest.kills=200}.
  */
 @SlowTest
 @Tag(Suite.RAFT)
@@ -31,32 +31,23 @@ final class StoreKillTest {
   @TempDir Path temporary;
 
   @Test
-  void aKilledStoreIsRolledBackToAPublishedState() throws Exception {
+  void aKilledStoreOpensAtACheckpoint() throws Exception {
     Path directory = temporary.resolve("store");
     MvccStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
     Random random = new Random(7);
-    int rolledBack = 0;
     MvccStore model = null;
     for (int kill = 0; kill < KILLS; kill++) {
       if (model == null || model.position().revision() > 10_000) {
-        stores.create(directory).close();
+        DirectWriter.saveAndClose(stores.create(directory));
         model = new InMemoryStores().create(directory);
       }
       runAndKill(directory, 200 + random.nextInt(600));
-      Optional<MvccStore> found = stores.rollBack(directory);
-      if (found.isEmpty()) {
-        model = null;
-        continue;
-      }
-      try (MvccStore store = found.get()) {
+      try (MvccStore store = stores.open(directory).orElseThrow()) {
         new StoreWorkload(model).runUpTo(store.position().revision());
         assertThat(StoreWorkload.content(store)).isEqualTo(StoreWorkload.content(model));
         store.verifyFiles(bytes -> {});
-        rolledBack++;
       }
     }
-    // A kill between the creation of the list of history files and its first write costs a rebuild.
-    assertThat(rolledBack).isGreaterThanOrEqualTo(KILLS - 1);
   }
 
   private void runAndKill(Path directory, int delayMs) throws Exception {

@@ -1,8 +1,10 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.TreeMap;
 final class StoreWorkload {
   private static final int KEYS = 3_000;
   private static final int RUN_REVISIONS = 20;
-  private static final int KEPT_REVISIONS = 2_500;
+  private static final int KEPT_REVISIONS = 150;
 
   private final MvccStore store;
   private final Mutator write;
@@ -75,7 +77,7 @@ final class StoreWorkload {
       for (int i = 0; i < RUN_REVISIONS; i++) {
         last = step();
       }
-      write.compactTo(Math.max(0, last - KEPT_REVISIONS) / 500 * 500).publish();
+      write.compactTo(Math.max(0, last - KEPT_REVISIONS) / 50 * 50).publish();
     }
   }
 
@@ -97,15 +99,18 @@ final class StoreWorkload {
     return lines;
   }
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws IOException {
     Path directory = Path.of(args[0]);
     MvccStores stores =
-        new MapDbStores(RebuildPolicy.of(BackgroundRateLimit.UNLIMITED), new MergePolicy(1));
-    MvccStore store = stores.openTrusted(directory).orElseThrow();
+        new MapDbStores(
+            BackgroundRateLimit.UNLIMITED, new SegmentPolicy(256 << 10, 0), new MergePolicy(1));
+    MvccStore store = stores.open(directory).orElseThrow();
     StoreWorkload workload = new StoreWorkload(store);
     System.out.println("writing");
     while (true) {
       workload.runUpTo(store.position().revision() + 1);
+      DirectWriter.save(store);
+      store.clean(false, () -> {});
       store.reclaim().ifPresent(merge -> new Thread(merge).start());
     }
   }

@@ -3,10 +3,9 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.storage.data.mvcc.Mutator;
-import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
-import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.Version;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,8 +34,8 @@ final class TreeAgeingTest {
   private long revision;
 
   @BeforeEach
-  void create() {
-    tree = TreeFiles.create(directory.resolve("current-0.mapdb"));
+  void create() throws IOException {
+    tree = TreeFiles.create(RecordStore.create(directory, SegmentPolicy.DEFAULT));
   }
 
   @AfterEach
@@ -54,7 +53,6 @@ final class TreeAgeingTest {
               put(key("a", i), 8);
               put(key("z", i), 8);
             });
-    long newBytes = tree.fileBytes();
     for (int i = 0; i < Integer.getInteger("test.steps", 12_000); i++) {
       put(key("job", direction * i), valueBytes);
       delete(key("job", direction * (i - backlog)));
@@ -62,19 +60,18 @@ final class TreeAgeingTest {
     assertThat(jobs(1).leaves()).isLessThanOrEqualTo(3);
     assertThat(jobs(1_000).rows()).hasSize(backlog);
     assertThat(jobs(1_000).leaves()).isLessThanOrEqualTo(backlog / 3 + 3);
-    assertThat(tree.fileBytes()).isEqualTo(newBytes);
-    assertThat(tree.isWasteful()).isFalse();
+    assertThat(tree.records.unsaved().writtenBytes()).isLessThan(256 << 10);
   }
 
   /** The sizes give the bulk loader's right edge an empty leaf, and directories with one child. */
   @ParameterizedTest
   @ValueSource(ints = {0, 9, 73, 74, 586, 1_500})
-  void randomRangesComeAndGoInALoadedTree(int loaded) {
+  void randomRangesComeAndGoInALoadedTree(int loaded) throws IOException {
     SortedSet<Integer> model = new TreeSet<>(IntStream.range(0, loaded).boxed().toList());
     tree.release();
     tree =
         TreeFiles.load(
-            directory.resolve("loaded"),
+            RecordStore.create(directory, SegmentPolicy.DEFAULT),
             model.stream().map(i -> new Row(key("job", i), List.of(version(8)))).iterator(),
             row -> {});
     Random random = new Random(loaded);
@@ -89,6 +86,9 @@ final class TreeAgeingTest {
           delete(key("job", i));
           model.remove(i);
         }
+      }
+      if (step % 4 == 0) {
+        replaceSeparators();
       }
       assertThat(names(jobs(10_000)))
           .isEqualTo(model.stream().map(i -> Mutator.text(key("job", i))).toList());
@@ -129,6 +129,8 @@ final class TreeAgeingTest {
         if (i % 100 != 0) {
           put(key("job", (i + 300) % 2_000), i % 7 == 0 ? 3_000 : 8);
           delete(key("job", i % 2_000));
+        } else {
+          replaceSeparators();
         }
       }
     } finally {
@@ -137,50 +139,9 @@ final class TreeAgeingTest {
     }
   }
 
-  @Test
-  void aStoreThatAnEarlierVersionHasWornOutIsRebuiltOnce() {
-    wearOut();
-    assertThat(tree.tryRetain()).isTrue();
-    try (MvccStore store =
-        new MapDbStore(
-            directory,
-            new Position(1, 1, revision, revision, 0, 0, 0),
-            tree,
-            History.create(directory, Runnable::run),
-            new RebuildPolicy(
-                BackgroundRateLimit.UNLIMITED,
-                CurrentTree::isWasteful,
-                0,
-                TreeRebuild.Limits.DEFAULT),
-            MergePolicy.DEFAULT)) {
-      assertThat(store.latest(NONE, NONE, 1_000)).hasSize(100);
-      store.reclaim().orElseThrow().run();
-
-      assertThat(directory.resolve("current-1.mapdb")).exists();
-      assertThat(store.latest(NONE, NONE, 1_000)).hasSize(100);
-      assertThat(store.reclaim()).isEmpty();
-    }
-  }
-
-  @Test
-  void aWornQueueAlsoHealsWithoutARebuild() {
-    wearOut();
-    assertThat(jobs(1).leaves()).isGreaterThan(400);
-    for (int i = 3_000; i < 3_500; i++) {
-      put(key("job", i), 8);
-      delete(key("job", i - 100));
-    }
-    tree.forgetWear();
-    var unused =
-        tree.ascending(NONE, NONE, Integer.MAX_VALUE, Long.MAX_VALUE, CurrentTree.Values.ALL);
-    assertThat(tree.isWasteful()).as("after an aborted rebuild").isFalse();
-    assertThat(jobs(1).leaves()).isLessThanOrEqualTo(3);
-  }
-
-  /** Finishes 2,900 of 3,000 jobs as earlier versions did, by MapDB's own deletion. */
-  private void wearOut() {
-    IntStream.range(0, 3_000).forEach(i -> put(key("job", i), 8));
-    IntStream.range(0, 2_900).forEach(i -> tree.tree.remove(key("job", i)));
+  private void replaceSeparators() {
+    tree.replaceSeparators(tree.separators.find(NONE, Integer.MAX_VALUE, bytes -> {}).bounds());
+    assertThat(tree.separators.find(NONE, 1, bytes -> {}).bounds()).isEmpty();
   }
 
   /** MapDB's own check, on a new instance because that reads the levels again. */

@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static io.quorate.storage.data.mvcc.Mutator.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.data.mvcc.DirectWriter;
 import io.quorate.storage.data.mvcc.HistoryUsage;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
@@ -11,12 +12,11 @@ import io.quorate.storage.data.mvcc.MvccStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the engine gives back: history by compaction, file space by a rebuild. */
+/** The space of the history that a compaction gives back. */
 final class UpkeepTest {
   @TempDir Path directory;
 
@@ -86,62 +86,20 @@ final class UpkeepTest {
     store.close();
   }
 
-  /** Ten of 200 large values are left. */
-  private MvccStore mostlyFree() {
-    MvccStore store = stores.create(directory);
-    Mutator write = new Mutator(store);
-    byte[] large = new byte[500_000];
-    write.next();
-    for (int i = 0; i < 200; i++) {
-      write.put(bytes("key" + i), large);
+  @Test
+  void aFileThatACheckpointListsStaysUntilTheNextOne() throws IOException {
+    try (MvccStore store = stores.create(directory)) {
+      Mutator write = new Mutator(store);
+      long revision = write.next();
+      write.put("key", "value").publish();
+      DirectWriter.save(store);
+
+      write.compactTo(revision).publish();
+      assertThat(count("history")).isEqualTo(1);
+      assertThat(store.unsaved().obsoleteBytes()).isPositive();
+
+      DirectWriter.save(store);
+      assertThat(count("history")).isZero();
     }
-    write.publish();
-    write.next();
-    for (int i = 10; i < 200; i++) {
-      write.delete("key" + i);
-    }
-    write.compactTo(write.publish()).publish();
-    return store;
-  }
-
-  @Test
-  void aFileThatIsMostlyFreeIsRebuiltWhileItIsUsed() throws IOException {
-    MvccStore store = mostlyFree();
-    long before = store.sizeBytes();
-    List<String> rows = Mutator.rows(store.pin());
-    store.reclaim().orElseThrow().run();
-    assertThat(store.sizeBytes()).isLessThan(before / 4);
-    assertThat(count("current")).isEqualTo(1);
-    assertThat(Mutator.rows(store.pin())).isEqualTo(rows).hasSize(10);
-    assertThat(store.reclaim()).isEmpty();
-    store.close();
-    MvccStore again = stores.openTrusted(directory).orElseThrow();
-    assertThat(Mutator.rows(again.pin())).isEqualTo(rows);
-    again.close();
-  }
-
-  @Test
-  void aFileThatIsInUseIsLeftAlone() {
-    MvccStore store = stores.create(directory);
-    assertThat(store.reclaim()).isEmpty();
-    store.close();
-  }
-
-  @Test
-  void aFileThatIsMostlyFreeIsKnownAsSuchAfterARestart() {
-    MvccStore store = mostlyFree();
-    long before = store.sizeBytes();
-    List<String> rows = Mutator.rows(store.pin());
-    store.close();
-
-    MvccStore again = stores.openTrusted(directory).orElseThrow();
-    assertThat(again.sizeBytes()).as("opening copies nothing").isGreaterThan(before / 4);
-    again.reclaim().orElseThrow().run();
-    assertThat(again.sizeBytes()).isLessThan(before / 4);
-    assertThat(Mutator.rows(again.pin())).isEqualTo(rows).hasSize(10);
-    again.close();
-    MvccStore third = stores.openTrusted(directory).orElseThrow();
-    assertThat(Mutator.rows(third.pin())).isEqualTo(rows);
-    third.close();
   }
 }

@@ -70,18 +70,6 @@ public enum Plant {
   REVISION_NOT_RESTORED(
       Server.NODE,
       new Graft("data.mvcc.mapdb.MapDbStores", "load", 3, StoreBugs.RevisionNotRestored.class)),
-  /**
-   * A store is opened by a marker that was not removed when the store was opened before, and
-   * nothing checks whether the tree's file was closed.
-   */
-  TRUSTED_AFTER_CRASH(
-      Server.NODE,
-      new Graft("data.mvcc.mapdb.CleanShutdownMarker", "remove", 1, StoreBugs.MarkerKept.class),
-      new Graft("data.mvcc.mapdb.MapDbStores", "deleteOthers", 2, StoreBugs.MarkerNotCleared.class),
-      new Graft("data.mvcc.mapdb.CleanShutdownMarker", "verify", 1, StoreBugs.MarkerBelieved.class),
-      new Graft("data.mvcc.mapdb.ClosingRecord", "take", 2, StoreBugs.MarkerBelieved.class),
-      new Graft(
-          "org.mapdb.StoreDirectAbstract", "fileHeaderCheck", 0, StoreBugs.MarkerBelieved.class)),
   /** The records of a tree are used whatever their checksum. */
   CHECKSUM_IGNORED(
       Server.NODE,

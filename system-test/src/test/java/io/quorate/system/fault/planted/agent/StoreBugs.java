@@ -2,8 +2,6 @@ package io.quorate.system.fault.planted.agent;
 
 import io.quorate.storage.data.mvcc.Position;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.Set;
 import net.bytebuddy.asm.Advice;
 
 /** Bugs in stores and snapshots. */
@@ -60,43 +58,12 @@ final class StoreBugs {
     }
   }
 
-  static final class MarkerKept {
-    private MarkerKept() {}
-
-    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-    static boolean enter() {
-      return Switch.strikes(Plant.TRUSTED_AFTER_CRASH);
-    }
-  }
-
-  static final class MarkerNotCleared {
-    private MarkerNotCleared() {}
-
-    @Advice.OnMethodEnter
-    static void enter(@Advice.Argument(value = 1, readOnly = false) Set<String> keep) {
-      // A rebuilt store keeps nothing.
-      if (!keep.isEmpty() && Switch.strikes(Plant.TRUSTED_AFTER_CRASH)) {
-        keep = new HashSet<>(keep);
-        keep.add("trusted");
-      }
-    }
-  }
-
   static final class ChecksumIgnored {
     private ChecksumIgnored() {}
 
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
     static boolean enter() {
       return Switch.strikes(Plant.CHECKSUM_IGNORED);
-    }
-  }
-
-  static final class MarkerBelieved {
-    private MarkerBelieved() {}
-
-    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-    static boolean enter() {
-      return Switch.strikes(Plant.TRUSTED_AFTER_CRASH);
     }
   }
 }

@@ -12,14 +12,12 @@ import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Targets;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -32,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @LongTest
 @Order(40)
 @ExtendWith(SharedCluster.class)
-final class RebuildIT {
+final class CleaningIT {
   private static final int VALUES = 110;
   private static final int VALUE_BYTES = 1 << 20;
   private static final long LARGE_BYTES = 100L << 20;
@@ -40,20 +38,23 @@ final class RebuildIT {
   private final DevCluster cluster;
   @AutoClose private final KvApi http;
 
-  RebuildIT(DevCluster cluster) {
+  CleaningIT(DevCluster cluster) {
     this.cluster = cluster;
     this.http = new KvApi(cluster);
   }
 
-  /** The bytes of a group's tree on each node; a rebuild has two files for a while. */
+  /** The bytes of a group's tree on each node. */
   private List<Long> treeBytes(String group) throws IOException {
-    try (Stream<Path> files = Files.walk(cluster.data())) {
-      return files
-          .filter(file -> file.getFileName().toString().startsWith("current-"))
-          .filter(file -> file.toString().contains("/" + group + "/"))
-          .map(file -> file.toFile().length())
-          .toList();
+    List<Long> sizes = new ArrayList<>();
+    for (String nodeId : cluster.nodeIds()) {
+      sizes.add(
+          new NodeFiles(cluster.data().resolve(nodeId))
+              .store(group).stream()
+                  .filter(file -> file.getFileName().toString().startsWith("tree-"))
+                  .mapToLong(file -> file.toFile().length())
+                  .sum());
     }
+    return sizes;
   }
 
   @Test
@@ -88,7 +89,9 @@ final class RebuildIT {
               http.send("GET", Targets.kv(prefix + "small/" + writes[0] % 100), new byte[0]);
           assertThat(back.text()).isEqualTo(number);
           List<Long> sizes = treeBytes(group);
-          boolean areSmall = sizes.size() == 3 && sizes.stream().allMatch(b -> b < LARGE_BYTES / 2);
+          // An open segment has 64 MiB, although it is sparse.
+          boolean areSmall =
+              sizes.size() == 3 && sizes.stream().allMatch(b -> b < LARGE_BYTES * 3 / 4);
           return areSmall ? Optional.empty() : Optional.of(sizes.toString());
         });
     assertThat(http.scan(prefix + "small/")).hasSize(Math.min(writes[0], 100));

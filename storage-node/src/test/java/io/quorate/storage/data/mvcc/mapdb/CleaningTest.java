@@ -1,0 +1,139 @@
+package io.quorate.storage.data.mvcc.mapdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.storage.data.mvcc.DirectWriter;
+import io.quorate.storage.data.mvcc.Mutator;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.platform.file.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The files of a tree follow its keys, and not the number of its writes or checkpoints. */
+final class CleaningTest {
+  private static final int KEYS = 4_000;
+  private static final int SEGMENT_BYTES = 64 << 10;
+
+  private final MapDbStores stores =
+      new MapDbStores(
+          BackgroundRateLimit.UNLIMITED, new SegmentPolicy(SEGMENT_BYTES, 0), MergePolicy.DEFAULT);
+  private final Random random = new Random(5);
+
+  @TempDir Path directory;
+  private MvccStore store;
+
+  @BeforeEach
+  void fill() {
+    store = stores.create(directory);
+    Mutator write = new Mutator(store);
+    long revision = write.next();
+    for (int i = 0; i < KEYS; i++) {
+      write.put("key" + i, "v".repeat(200));
+    }
+    write.compactTo(revision).publish();
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void overwrite(int keys) {
+    Mutator write = new Mutator(store);
+    long revision = 0;
+    for (int i = 0; i < keys; i++) {
+      revision = write.next();
+      write.put("key" + random.nextInt(KEYS), "w".repeat(200));
+    }
+    write.compactTo(revision).publish();
+  }
+
+  private void saveAndClean(boolean isDiskLow) throws IOException {
+    DirectWriter.save(store);
+    store.clean(isDiskLow, () -> {});
+  }
+
+  private List<Path> segments() throws IOException {
+    return DurableFiles.list(directory).stream()
+        .filter(file -> file.toString().endsWith(Segment.SUFFIX))
+        .toList();
+  }
+
+  private long fileBytes() throws IOException {
+    long bytes = 0;
+    for (Path file : segments()) {
+      bytes += Files.size(file);
+    }
+    return bytes;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1.55", "true, 1.15"})
+  void randomOverwritesLeaveABoundedPartOfGarbage(boolean isDiskLow, double most)
+      throws IOException {
+    for (int round = 0; round < 30; round++) {
+      overwrite(150);
+      saveAndClean(isDiskLow);
+    }
+    List<String> content = StoreWorkload.content(store);
+    DirectWriter.saveAndClose(store);
+    store = stores.open(directory).orElseThrow();
+
+    assertThat((double) fileBytes() / store.sizeBytes()).isBetween(most - 0.3, most);
+    assertThat(StoreWorkload.content(store)).isEqualTo(content);
+  }
+
+  @Test
+  void manySmallCheckpointsLeaveFewFiles() throws IOException {
+    for (int round = 0; round < 250; round++) {
+      overwrite(1);
+      saveAndClean(false);
+    }
+    assertThat(segments()).hasSizeLessThan((int) (40 + 4 * fileBytes() / SEGMENT_BYTES));
+  }
+
+  @Test
+  void deletedKeysFreeTheirFilesAtTheNextCheckpoint() throws IOException {
+    DirectWriter.save(store);
+    long before = fileBytes();
+    Mutator write = new Mutator(store);
+    long revision = write.next();
+    for (int i = 0; i < KEYS; i++) {
+      write.delete("key" + i);
+    }
+    write.compactTo(revision).publish();
+    assertThat(store.unsaved().obsoleteBytes()).isGreaterThan(before / 2);
+
+    saveAndClean(false);
+    DirectWriter.save(store);
+
+    assertThat(fileBytes()).isLessThan(SEGMENT_BYTES);
+    assertThat(store.unsaved()).isEqualTo(new MvccStore.Unsaved(0, 0));
+  }
+
+  @Test
+  void aFullDiskIsNotCleaned() throws IOException {
+    RecordStore records =
+        RecordStore.create(
+            Files.createDirectory(directory.resolve("full")), new SegmentPolicy(SEGMENT_BYTES, 0));
+    records.write(records.allocate(), new byte[100], 100);
+    Segment sparse = records.freeze().live().get(0);
+    var unused = sparse.seal();
+    sparse.sync(() -> {});
+
+    new SegmentCleaner(records, () -> 1_000, bytes -> {}).clean(true, SEGMENT_BYTES);
+    assertThat(records.liveBytes(sparse)).isPositive();
+    new SegmentCleaner(records, () -> 1 << 30, bytes -> {}).clean(true, SEGMENT_BYTES);
+    assertThat(records.liveBytes(sparse)).isZero();
+    records.close();
+  }
+}
