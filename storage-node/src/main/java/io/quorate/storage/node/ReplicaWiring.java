@@ -324,7 +324,10 @@ final class ReplicaWiring implements ReplicaFactory {
     CheckpointSchedule schedule =
         new CheckpointSchedule(process.config.raft().snapshotLogBytes(), MonotonicClock::nowMs);
     Runnable tick =
-        () -> schedule.tick(replicas.serving().map(Group::machine).toList(), disk.isNearlyFull());
+        () ->
+            schedule.tick(
+                replicas.serving().map(Group::machine).toList(),
+                disk.stores().orElse(disk.data()).freeBytes());
     new RepeatedTask("writing checkpoints", tick)
         .start(checkpointThread, SAVING_CHECK_MS, SAVING_CHECK_MS);
   }

@@ -219,12 +219,12 @@ public interface MvccStore extends AutoCloseable {
 
   /**
    * Copies the live records out of files with much garbage, so that the next checkpoint deletes
-   * those. It blocks a background thread while the store stays in use.
+   * those. A nearly full disk tolerates less garbage. It blocks a background thread while the store
+   * stays in use.
    *
-   * @param isDiskLow tolerates less garbage
    * @param beforeStep may throw to end the work
    */
-  void clean(boolean isDiskLow, Runnable beforeStep) throws IOException;
+  void clean(Runnable beforeStep) throws IOException;
 
   /** What background work needs from the owner of the store's writing thread. */
   interface Writer {

@@ -26,11 +26,20 @@ public final class CheckpointSchedule {
   /** A group with few writes saves them this often. */
   static final long MAX_AGE_MS = 60_000;
 
-  /** The pause after a failure, and between checkpoints that only free space on a full disk. */
+  /** The pause after a failure, which doubles up to {@link #MAX_AGE_MS}. */
   static final long RETRY_MS = 1_000;
 
   /** Less space is not worth a checkpoint of its own. */
   private static final long LEAST_FREED_BYTES = 1 << 20;
+
+  /**
+   * Garbage is cleaned only after a checkpoint, and a replay's byte stands for four in files. So on
+   * a nearly full disk, this lets new files take a quarter of the free space.
+   */
+  private static final int FREE_TO_REPLAY_BYTES = 16;
+
+  /** A store fails if a checkpoint finds no space for the index of its history. */
+  private static final long LEAST_USABLE_BYTES = 8 << 20;
 
   private final long maxReplayBytes;
   private final LongSupplier monotonicMs;
@@ -43,7 +52,7 @@ public final class CheckpointSchedule {
     long appliedIndex;
     long changedMs;
     long attemptedMs;
-    boolean hasFailed;
+    long pauseMs;
 
     Activity(GroupStateMachine machine, long nowMs) {
       this.machine = machine;
@@ -62,17 +71,19 @@ public final class CheckpointSchedule {
     }
 
     boolean isBackingOff(long nowMs) {
-      return hasFailed && nowMs - attemptedMs < RETRY_MS;
+      return nowMs - attemptedMs < pauseMs;
     }
 
-    boolean isDue(boolean isOverLimit, boolean isDiskLow, long nowMs) {
+    boolean isDue(boolean isOverLimit, long usableBytes, long nowMs) {
       long restedMs = nowMs - attemptedMs;
       boolean savesEntries =
           replayBytes() > 0
               && (isOverLimit || nowMs - changedMs >= IDLE_MS || restedMs >= MAX_AGE_MS);
       boolean freesSpace =
-          backlog.freedBytes() >= LEAST_FREED_BYTES && restedMs >= (isDiskLow ? RETRY_MS : IDLE_MS);
-      return savesEntries || freesSpace || backlog.isFirst();
+          backlog.freedBytes() >= LEAST_FREED_BYTES
+              && (restedMs >= IDLE_MS || backlog.freedBytes() > usableBytes / FREE_TO_REPLAY_BYTES);
+      return freesSpace
+          || (usableBytes >= LEAST_USABLE_BYTES && (savesEntries || backlog.isFirst()));
     }
   }
 
@@ -86,8 +97,12 @@ public final class CheckpointSchedule {
     this.monotonicMs = monotonicMs;
   }
 
-  /** Writes the checkpoints that are due, the largest first, and cleans their stores; blocks. */
-  public void tick(List<GroupStateMachine> machines, boolean isDiskLow) {
+  /**
+   * Writes the checkpoints that are due, the largest first, and cleans their stores; blocks.
+   *
+   * @param usableBytes the free space of the stores' disk
+   */
+  public void tick(List<GroupStateMachine> machines, long usableBytes) {
     activities.keySet().retainAll(Set.copyOf(machines));
     long nowMs = monotonicMs.getAsLong();
     for (GroupStateMachine machine : machines) {
@@ -100,25 +115,24 @@ public final class CheckpointSchedule {
             .sorted(Comparator.comparingLong(Activity::replayBytes).reversed())
             .toList();
     long replayBytes = ready.stream().mapToLong(Activity::replayBytes).sum();
+    long limit = Math.min(maxReplayBytes, usableBytes / FREE_TO_REPLAY_BYTES);
     for (Activity activity : ready) {
-      if (activity.isDue(replayBytes > maxReplayBytes, isDiskLow, nowMs)) {
+      if (activity.isDue(replayBytes > limit, usableBytes, nowMs)) {
         replayBytes -= activity.replayBytes();
-        save(activity, isDiskLow);
+        save(activity);
       }
     }
   }
 
-  private void save(Activity activity, boolean isDiskLow) {
+  private void save(Activity activity) {
     GroupStateMachine machine = activity.machine;
     try {
       machine.checkpoints().checkpoint();
-      machine.upkeep().clean(isDiskLow);
-      activity.hasFailed = false;
+      machine.upkeep().clean();
+      activity.pauseMs = 0;
     } catch (IOException e) {
-      if (!activity.hasFailed) {
-        LOG.warn("checkpoint failed, retrying group={} error={}", machine.groupId(), e.toString());
-      }
-      activity.hasFailed = true;
+      LOG.warn("checkpoint failed, retrying group={} error={}", machine.groupId(), e.toString());
+      activity.pauseMs = Math.min(MAX_AGE_MS, Math.max(RETRY_MS, 2 * activity.pauseMs));
     }
     activity.attemptedMs = monotonicMs.getAsLong();
   }

@@ -439,7 +439,7 @@ final class InMemoryStore implements MvccStore {
   }
 
   @Override
-  public void clean(boolean isDiskLow, Runnable beforeStep) {
+  public void clean(Runnable beforeStep) {
     // This store has no files.
   }
 

@@ -17,7 +17,7 @@ final class CheckpointScheduleTest {
   private static final int SMALL_VALUE_BYTES = 1_000;
 
   private long nowMs;
-  private boolean isDiskLow;
+  private long usableBytes = 1L << 40;
   private final CheckpointSchedule schedule = new CheckpointSchedule(LIMIT, () -> nowMs);
 
   @TempDir Path home;
@@ -52,7 +52,7 @@ final class CheckpointScheduleTest {
 
   private void tickAfter(long ms) {
     nowMs += ms;
-    schedule.tick(List.of(small.machine, large.machine), isDiskLow);
+    schedule.tick(List.of(small.machine, large.machine), usableBytes);
   }
 
   @Test
@@ -104,12 +104,27 @@ final class CheckpointScheduleTest {
         large.put("key" + i, new byte[bytes]);
       }
     }
-    isDiskLow = true;
     tickAfter(CheckpointSchedule.MAX_AGE_MS);
     assertThat(large.machine.checkpoints().backlog().freedBytes()).isPositive();
 
-    tickAfter(CheckpointSchedule.RETRY_MS);
+    tickAfter(1);
+    assertThat(large.machine.checkpoints().backlog().freedBytes()).isPositive();
+    usableBytes = 1_000;
+    tickAfter(1);
     assertThat(large.machine.checkpoints().backlog().freedBytes()).isZero();
+  }
+
+  @Test
+  void aNearlyFullDiskGetsCheckpointsSoonerAndAFullOneNone() {
+    CheckpointSchedule generous = new CheckpointSchedule(64 << 20, () -> nowMs);
+    write(large, 2 * LIMIT);
+
+    for (long usable : new long[] {1 << 30, 1 << 20}) {
+      generous.tick(List.of(large.machine), usable);
+      assertThat(isSaved(large)).isFalse();
+    }
+    generous.tick(List.of(large.machine), 16 << 20);
+    assertThat(isSaved(large)).isTrue();
   }
 
   @Test

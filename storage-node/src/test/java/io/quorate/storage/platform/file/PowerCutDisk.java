@@ -9,7 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -185,7 +185,7 @@ public final class PowerCutDisk implements ObservedFiles.Observer {
   public synchronized PowerCutDisk kill(Path target) throws IOException {
     observeContents();
     PowerCutDisk copy = new PowerCutDisk(target);
-    Map<Inode, Inode> copies = new IdentityHashMap<>();
+    Map<Inode, Inode> copies = new HashMap<>();
     for (Map.Entry<String, Inode> file : names.entrySet()) {
       List<Content> versions = file.getValue().versions;
       write(target.resolve(file.getKey()), versions.get(versions.size() - 1));

@@ -1,13 +1,17 @@
 package io.quorate.storage.data.apply.saving;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.PendingCheckpoint;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.raft.StateMachine.LogEntries;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +28,13 @@ import org.slf4j.LoggerFactory;
  * log, because after a lost quorum the replica would skip new entries at those indexes.
  * Thread-safe.
  */
-public final class CheckpointWriter implements MvccStore.Writer {
+public final class CheckpointWriter {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
 
   /** One thread writes the checkpoints of all groups, so it does not wait long for one of them. */
   private static final long MAX_WAIT_MS = 2_000;
 
+  private static final int PATIENT_ATTEMPTS = 60;
   private static final long LOG_POLL_MS = 2;
 
   /** A put can copy a leaf of many times its size, which a replay must then read from disk. */
@@ -117,11 +122,45 @@ public final class CheckpointWriter implements MvccStore.Writer {
     return store.saved().map(MvccStore.Saved::position).orElse(Position.EMPTY);
   }
 
-  @Override
-  public void betweenWrites(Runnable step) throws IOException {
+  /** The replica was too busy or too far ahead of its log, which is expected to pass. */
+  private static final class BusyException extends IOException {
+    BusyException(String message) {
+      super(message);
+    }
+  }
+
+  /** For an erasure, which would have to begin again if a busy moment failed one of its steps. */
+  MvccStore.Writer patient() {
+    return new MvccStore.Writer() {
+      @Override
+      public void betweenWrites(Runnable step) throws IOException {
+        retryWhileBusy(() -> CheckpointWriter.this.betweenWrites(step));
+      }
+
+      @Override
+      public void checkpoint() throws IOException {
+        retryWhileBusy(CheckpointWriter.this::checkpoint);
+      }
+    };
+  }
+
+  private void retryWhileBusy(UncheckedIo.Action action) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        action.run();
+        return;
+      } catch (BusyException e) {
+        if (attempt == PATIENT_ATTEMPTS || owner.isClosed()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void betweenWrites(Runnable step) throws IOException {
     try {
       if (!applying.tryLock(MAX_WAIT_MS, TimeUnit.MILLISECONDS)) {
-        throw new IOException("the replica is still applying a run of entries");
+        throw new BusyException("the replica is still applying a run of entries");
       }
     } catch (InterruptedException e) {
       throw interrupted();
@@ -147,7 +186,6 @@ public final class CheckpointWriter implements MvccStore.Writer {
    *
    * @throws IOException if it was not written. A failed store also stops the replica
    */
-  @Override
   public void checkpoint() throws IOException {
     StoreHandle handle = owner.handle();
     if (!handle.acquire()) {
@@ -158,6 +196,8 @@ public final class CheckpointWriter implements MvccStore.Writer {
       write(handle, () -> owner.requireInUse(handle));
     } catch (CancellationException e) {
       throw new IOException("the store is closed", e);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     } catch (StoreFailedException e) {
       owner.fail(e);
       throw new IOException(e.getMessage(), e);
@@ -183,15 +223,15 @@ public final class CheckpointWriter implements MvccStore.Writer {
   }
 
   /**
-   * Deletes the files that only the last checkpoint needs, unless another one is being written. For
-   * the apply thread, right after it has published.
+   * Deletes the files that only the last checkpoint needs. For the apply thread, right after it has
+   * published.
    */
   public void freeSpace() {
-    if (writing.tryLock()) {
+    // Another thread that waits for this run gives up its checkpoint within that time.
+    if (backlog().freedBytes() > 0
+        && Uninterruptibles.tryLockUninterruptibly(writing, Duration.ofMillis(2 * MAX_WAIT_MS))) {
       try {
-        if (backlog().freedBytes() > 0) {
-          tryCheckpoint();
-        }
+        tryCheckpoint();
       } finally {
         writing.unlock();
       }
@@ -204,7 +244,7 @@ public final class CheckpointWriter implements MvccStore.Writer {
       if (hasChanged(handle.store()) || handle.store().unsaved().obsoleteBytes() > 0) {
         write(handle, () -> {});
       }
-    } catch (IOException | StoreFailedException e) {
+    } catch (IOException | UncheckedIOException | StoreFailedException e) {
       LOG.warn("no last checkpoint written group={} error={}", groupId, e.getMessage());
     }
   }
@@ -248,7 +288,7 @@ public final class CheckpointWriter implements MvccStore.Writer {
     for (long waitedMs = 0; entries != null && !isIn(entries, position); waitedMs += LOG_POLL_MS) {
       // The log of a closed replica does not grow any more.
       if (waitedMs >= MAX_WAIT_MS || owner.isClosed()) {
-        throw new IOException("the log does not have entry " + position.appliedIndex() + " yet");
+        throw new BusyException("the log does not have entry " + position.appliedIndex() + " yet");
       }
       beforeStep.run();
       try {

@@ -33,7 +33,7 @@ public final class SnapshotErasure {
   }
 
   private static long lastRound(MvccStore store) {
-    return ErasureState.of(store.latest(ErasureState.storeKey()))
+    return ErasureState.of(store.get(ErasureState.storeKey(), store.position().revision()))
         .map(ErasureState::finishedIndex)
         .orElse(0L);
   }

@@ -192,8 +192,11 @@ public final class StateSaver {
       return;
     }
     // The log is about to be truncated, and a store that is behind it would have to be rebuilt.
-    checkpoints.catchUpWith(snapshot.position());
-    done.succeeded();
+    try {
+      checkpoints.catchUpWith(snapshot.position());
+    } finally {
+      done.succeeded();
+    }
   }
 
   private void write(PendingSnapshot snapshot, Path directory) {

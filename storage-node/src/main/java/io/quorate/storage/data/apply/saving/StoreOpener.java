@@ -5,8 +5,10 @@ import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.storage.data.mvcc.StoreFailedException;
+import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -99,13 +101,13 @@ public final class StoreOpener {
     earlierFormat = old;
   }
 
-  /** Ends a migration, once the new store has a checkpoint. */
-  void deleteEarlierFormat() {
+  /** Ends a migration, once the new store has a checkpoint. An erasure depends on its success. */
+  void deleteEarlierFormat() throws IOException {
     Path old = earlierFormat;
     if (old != null) {
+      Files.deleteIfExists(directories.earlierUsageFile());
+      DurableFiles.deleteTree(old);
       earlierFormat = null;
-      delete(directories.earlierUsageFile());
-      delete(old);
     }
   }
 
@@ -137,7 +139,7 @@ public final class StoreOpener {
 
   /** Closes a store. After an unfinished migration, the earlier release finds its own again. */
   public void close(StoreHandle handle) {
-    if (earlierFormat == null) {
+    if (earlierFormat == null || handle.store().saved().isPresent()) {
       handle.store().close();
     } else {
       discard(handle);

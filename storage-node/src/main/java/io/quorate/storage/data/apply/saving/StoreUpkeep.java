@@ -75,13 +75,13 @@ public record StoreUpkeep(
   }
 
   /** As {@link MvccStore#clean}, on the caller's thread. Closing the store ends the work. */
-  public void clean(boolean isDiskLow) throws IOException {
+  public void clean() throws IOException {
     StoreHandle handle = owner.handle();
     if (owner.hasFailed() || !handle.acquire()) {
       return;
     }
     try {
-      handle.store().clean(isDiskLow, () -> owner.requireInUse(handle));
+      handle.store().clean(() -> owner.requireInUse(handle));
     } catch (CancellationException e) {
       LOG.debug("group {}: the store is closed, so it is not cleaned", groupId, e);
     } catch (StoreFailedException e) {
@@ -110,6 +110,6 @@ public record StoreUpkeep(
     // The handle is not acquired, so that closing the store cancels the work instead of awaiting
     // it.
     StoreHandle handle = owner.handle();
-    return handle.store().erase(revision, checkpoints) && owner.handle() == handle;
+    return handle.store().erase(revision, checkpoints.patient()) && owner.handle() == handle;
   }
 }

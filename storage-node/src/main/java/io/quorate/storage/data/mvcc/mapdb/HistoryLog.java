@@ -9,6 +9,7 @@ import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.WriteBehind;
 import io.quorate.storage.platform.memory.DirectBuffers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -86,6 +87,9 @@ final class HistoryLog {
   // The end of what was passed to the write-behind, and the bytes of large values after it.
   private int queued;
   private int largeBytes;
+
+  /** The kernel reports a lost write only once, which may be to the write-behind. */
+  private volatile @Nullable UncheckedIOException syncFailure;
 
   /** A sync holds a reference, so that a close on the apply thread need not wait for the disk. */
   private final ReferenceCount mapping;
@@ -203,6 +207,9 @@ final class HistoryLog {
     if (mapping.tryRetain()) {
       try {
         map.force(from, end - from);
+      } catch (UncheckedIOException e) {
+        syncFailure = e;
+        throw e;
       } finally {
         mapping.release();
       }
@@ -212,6 +219,10 @@ final class HistoryLog {
   /** Makes a sealed file durable; see {@link DurableFiles#syncMapped}. */
   void sync(Runnable beforeStep) throws IOException {
     DurableFiles.syncMapped(file, map, used, beforeStep);
+    UncheckedIOException earlier = syncFailure;
+    if (earlier != null) {
+      throw earlier;
+    }
   }
 
   /** Writes the index at an offset after the records; nothing more is appended. */

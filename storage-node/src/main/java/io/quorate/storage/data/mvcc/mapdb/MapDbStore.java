@@ -19,7 +19,6 @@ import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.mvcc.Version;
-import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -340,7 +339,12 @@ final class MapDbStore implements MvccStore {
       current.verifyDirectories(whileUsable);
       maintenance.verify(whileUsable);
       checkpoints.verify(whileUsable);
-    } catch (StoreDamagedException | IOException | InternalError e) {
+    } catch (IOException e) {
+      if (StoreGuard.isTransient(e)) {
+        throw new UncheckedIOException(e);
+      }
+      throw guard.poison(e);
+    } catch (StoreDamagedException | InternalError e) {
       throw guard.poison(e);
     } finally {
       current.release();
@@ -411,28 +415,17 @@ final class MapDbStore implements MvccStore {
   }
 
   @Override
-  public void clean(boolean isDiskLow, Runnable beforeStep) throws IOException {
+  public void clean(Runnable beforeStep) throws IOException {
     IntConsumer progress =
         bytes -> {
           guard.requireUsable();
           beforeStep.run();
         };
-    maintain(
+    guard.maintain(
+        current,
         () ->
             new SegmentCleaner(current.records, directory.toFile()::getUsableSpace, progress)
-                .clean(isDiskLow, MAX_CLEANED_BYTES));
-  }
-
-  /** Runs background work on the tree's files. A lack of space leaves the store usable. */
-  private void maintain(UncheckedIo.Action work) throws IOException {
-    guard.retain(current);
-    try {
-      work.run();
-    } catch (StoreDamagedException | InternalError e) {
-      throw guard.poison(e);
-    } finally {
-      current.release();
-    }
+                .clean(MAX_CLEANED_BYTES));
   }
 
   @Override
@@ -452,11 +445,8 @@ final class MapDbStore implements MvccStore {
         return false;
       }
       IntConsumer progress = HistoryMaintenance.inSteps(this::pace);
-      maintain(
-          () -> {
-            maintenance.erase(retention, revision, this::pace);
-            new TreeErasure(directory, current, guard, writer, progress).run();
-          });
+      guard.maintain(current, () -> maintenance.erase(retention, revision, this::pace));
+      new TreeErasure(directory, current, guard, writer, progress).run();
       return true;
     } catch (CancellationException e) {
       throw new IOException("the store was not rewritten: " + e.getMessage(), e);

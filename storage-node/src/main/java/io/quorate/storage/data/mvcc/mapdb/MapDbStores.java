@@ -74,6 +74,9 @@ public final class MapDbStores implements MvccStores {
     try {
       return Optional.of(open(directory, StoreManifest.parse(Files.readAllBytes(file))));
     } catch (IOException | MalformedException | StoreDamagedException e) {
+      if (StoreGuard.isTransient(e)) {
+        throw new StoreFailedException("can't open " + directory.getFileName() + ": " + e, e);
+      }
       LOG.warn("{}: can't be opened at its checkpoint: {}", directory, e.toString());
       return Optional.empty();
     } catch (RuntimeException | InternalError e) {

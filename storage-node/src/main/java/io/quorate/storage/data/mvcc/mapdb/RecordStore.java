@@ -258,10 +258,10 @@ final class RecordStore {
   }
 
   /** See {@link SegmentPolicy#victim}. */
-  Optional<Segment> victim(boolean isDiskLow) {
+  Optional<Segment> victim(long usableBytes) {
     changing.lock();
     try {
-      return policy.victim(withLiveRecords(true), isDiskLow);
+      return policy.victim(withLiveRecords(true), usableBytes);
     } finally {
       changing.unlock();
     }

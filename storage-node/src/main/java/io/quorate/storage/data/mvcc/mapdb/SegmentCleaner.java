@@ -33,9 +33,9 @@ final class SegmentCleaner implements StoreBinaryGetLong {
   }
 
   /** Cleans what the {@link SegmentPolicy} selects, until so many bytes were copied. */
-  void clean(boolean isDiskLow, long maxBytes) throws IOException {
+  void clean(long maxBytes) throws IOException {
     for (long copied = 0; copied < maxBytes; ) {
-      Optional<Segment> victim = records.victim(isDiskLow);
+      Optional<Segment> victim = records.victim(usableBytes.getAsLong());
       if (victim.isEmpty() || !hasSpaceFor(victim.get())) {
         return;
       }
@@ -44,9 +44,11 @@ final class SegmentCleaner implements StoreBinaryGetLong {
     }
   }
 
-  /** Requires twice the space of the copy: a write that finds the disk full stops the replica. */
+  /**
+   * Requires more than the space of the copy: a write that finds the disk full stops the replica.
+   */
   boolean hasSpaceFor(Segment segment) {
-    return usableBytes.getAsLong() >= 2 * records.liveBytes(segment) + SPARE_BYTES;
+    return usableBytes.getAsLong() >= records.liveBytes(segment) * 5 / 4 + SPARE_BYTES;
   }
 
   /** Leaves a frozen segment without live records. */

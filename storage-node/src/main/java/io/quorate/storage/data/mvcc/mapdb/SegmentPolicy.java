@@ -16,24 +16,31 @@ record SegmentPolicy(int segmentBytes, long slackBytes) {
   /** Records in the newest segments are overwritten in place. Their slots are on the heap. */
   static final int OPEN_SEGMENTS = 4;
 
-  private static final double MAX_FILES_TO_LIVE = 1.5;
-  private static final double MAX_FILES_TO_LIVE_ON_FULL_DISK = 1.1;
+  private static final int LIVE_TO_GARBAGE = 2;
+
+  /** Deletions are accepted on a full disk, and they too leave garbage. */
+  private static final int FREE_TO_GARBAGE = 4;
 
   /** Each checkpoint ends a segment, so a quiet group collects small ones. */
   private static final int SMALL_SEGMENTS = 32;
 
-  /** The segment to clean next, of those that have live records. */
-  Optional<Segment> victim(List<Segment> segments, boolean isDiskLow) {
+  /**
+   * The segment to clean next, of those that have live records.
+   *
+   * @param usableBytes the free space of their disk
+   */
+  Optional<Segment> victim(List<Segment> segments, long usableBytes) {
     long slotBytes = 0;
     long liveBytes = 0;
     for (Segment segment : segments) {
       slotBytes += segment.slotBytes();
       liveBytes += segment.liveBytes;
     }
-    double most = isDiskLow ? MAX_FILES_TO_LIVE_ON_FULL_DISK : MAX_FILES_TO_LIVE;
+    long tolerated = Math.min(liveBytes / LIVE_TO_GARBAGE, usableBytes / FREE_TO_GARBAGE);
+    double most = 1 + (double) tolerated / Math.max(1, liveBytes);
     // The cleaner's own output is not synced yet, so one run never copies a record twice.
     var synced = segments.stream().filter(Segment::isSynced);
-    if (slotBytes > most * liveBytes + slackBytes) {
+    if (slotBytes - liveBytes > tolerated + slackBytes) {
       return synced
           .filter(segment -> segment.slotBytes() > most * segment.liveBytes)
           .min(Comparator.comparingDouble(one -> (double) one.liveBytes / one.slotBytes()));

@@ -129,6 +129,9 @@ final class StoreCheckpoints {
         syncFiles(beforeStep);
         publish(next);
       } catch (IOException | UncheckedIOException e) {
+        if (StoreGuard.isTransient(e)) {
+          throw e;
+        }
         // After a failed sync, the kernel may have dropped the pages, and a retry would succeed.
         throw guard.poison(e);
       }
@@ -160,7 +163,7 @@ final class StoreCheckpoints {
       } catch (IOException e) {
         // A start could find either manifest, and the files of only one are kept.
         revoke();
-        throw e;
+        throw guard.poison(e);
       }
       synchronized (StoreCheckpoints.this) {
         Generations previous = listed;

@@ -1,8 +1,12 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.storage.data.mvcc.NotCachedException;
+import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.platform.file.UncheckedIo;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,24 @@ final class StoreGuard {
     if (!tree.tryRetain()) {
       throw failed();
     }
+  }
+
+  /** Runs background work on the files. A lack of space leaves the store usable. */
+  void maintain(CurrentTree tree, UncheckedIo.Action work) throws IOException {
+    retain(tree);
+    try {
+      work.run();
+    } catch (StoreDamagedException | InternalError e) {
+      throw poison(e);
+    } finally {
+      tree.release();
+    }
+  }
+
+  /** Whether an existing file could not be opened or mapped, which says nothing of its content. */
+  static boolean isTransient(Throwable error) {
+    return (error instanceof FileSystemException && !(error instanceof NoSuchFileException))
+        || error.getCause() instanceof OutOfMemoryError;
   }
 
   void mutate(UncheckedIo.Action mutation) {

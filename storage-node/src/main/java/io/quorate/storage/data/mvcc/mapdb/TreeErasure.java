@@ -24,7 +24,8 @@ record TreeErasure(
   private static final long BYTES_PER_CHECKPOINT = 128 << 20;
 
   void run() throws IOException {
-    replaceSeparators();
+    // The tree is not retained during a checkpoint, whose end may have to close the store.
+    guard.maintain(tree, this::replaceSeparators);
     SegmentCleaner cleaner =
         new SegmentCleaner(tree.records, directory.toFile()::getUsableSpace, pace);
     long copied = 0;
@@ -37,7 +38,7 @@ record TreeErasure(
         throw new IOException("the disk lacks the space to copy " + segment.file.getFileName());
       }
       copied += tree.records.liveBytes(segment);
-      cleaner.empty(segment);
+      guard.maintain(tree, () -> cleaner.empty(segment));
     }
     writer.checkpoint();
     DurableFiles.syncDirectory(directory);

@@ -57,9 +57,9 @@ final class CleaningTest {
     write.compactTo(revision).publish();
   }
 
-  private void saveAndClean(boolean isDiskLow) throws IOException {
+  private void saveAndClean() throws IOException {
     DirectWriter.save(store);
-    store.clean(isDiskLow, () -> {});
+    store.clean(() -> {});
   }
 
   private List<Path> segments() throws IOException {
@@ -76,19 +76,17 @@ final class CleaningTest {
     return bytes;
   }
 
-  @ParameterizedTest
-  @CsvSource({"false, 1.55", "true, 1.15"})
-  void randomOverwritesLeaveABoundedPartOfGarbage(boolean isDiskLow, double most)
-      throws IOException {
+  @Test
+  void randomOverwritesLeaveABoundedPartOfGarbage() throws IOException {
     for (int round = 0; round < 30; round++) {
       overwrite(150);
-      saveAndClean(isDiskLow);
+      saveAndClean();
     }
     List<String> content = StoreWorkload.content(store);
     DirectWriter.saveAndClose(store);
     store = stores.open(directory).orElseThrow();
 
-    assertThat((double) fileBytes() / store.sizeBytes()).isBetween(most - 0.3, most);
+    assertThat((double) fileBytes() / store.sizeBytes()).isBetween(1.25, 1.55);
     assertThat(StoreWorkload.content(store)).isEqualTo(content);
   }
 
@@ -96,7 +94,7 @@ final class CleaningTest {
   void manySmallCheckpointsLeaveFewFiles() throws IOException {
     for (int round = 0; round < 250; round++) {
       overwrite(1);
-      saveAndClean(false);
+      saveAndClean();
     }
     assertThat(segments()).hasSizeLessThan((int) (40 + 4 * fileBytes() / SEGMENT_BYTES));
   }
@@ -113,27 +111,34 @@ final class CleaningTest {
     write.compactTo(revision).publish();
     assertThat(store.unsaved().obsoleteBytes()).isGreaterThan(before / 2);
 
-    saveAndClean(false);
+    saveAndClean();
     DirectWriter.save(store);
 
     assertThat(fileBytes()).isLessThan(SEGMENT_BYTES);
     assertThat(store.unsaved()).isEqualTo(new MvccStore.Unsaved(0, 0));
   }
 
-  @Test
-  void aFullDiskIsNotCleaned() throws IOException {
-    RecordStore records =
-        RecordStore.create(
-            Files.createDirectory(directory.resolve("full")), new SegmentPolicy(SEGMENT_BYTES, 0));
-    records.write(records.allocate(), new byte[100], 100);
-    Segment sparse = records.freeze().live().get(0);
-    var unused = sparse.seal();
-    sparse.sync(() -> {});
+  @ParameterizedTest
+  @CsvSource({"1000000000, false", "3000000, true", "1000000, false"})
+  void aTenthOfGarbageIsCleanedOnlyOnANearlyFullDiskThatHasSpaceForTheCopy(
+      long usableBytes, boolean isCleaned) throws IOException {
+    Path other = Files.createDirectory(directory.resolve("other"));
+    RecordStore records = RecordStore.create(other, new SegmentPolicy(1 << 20, 0));
+    byte[] record = new byte[1 << 16];
+    for (int i = 0; i < 160; i++) {
+      records.write(records.allocate(), record, record.length);
+    }
+    for (Segment segment : records.freeze().live()) {
+      var unused = segment.seal();
+      segment.sync(() -> {});
+    }
+    for (int id = 10; id <= 160; id += 10) {
+      records.delete(id);
+    }
 
-    new SegmentCleaner(records, () -> 1_000, bytes -> {}).clean(true, SEGMENT_BYTES);
-    assertThat(records.liveBytes(sparse)).isPositive();
-    new SegmentCleaner(records, () -> 1 << 30, bytes -> {}).clean(true, SEGMENT_BYTES);
-    assertThat(records.liveBytes(sparse)).isZero();
+    new SegmentCleaner(records, () -> usableBytes, bytes -> {}).clean(Long.MAX_VALUE);
+
+    assertThat(records.unsaved().obsoleteBytes() > 0).isEqualTo(isCleaned);
     records.close();
   }
 }

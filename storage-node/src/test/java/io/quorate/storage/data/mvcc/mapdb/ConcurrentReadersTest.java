@@ -77,7 +77,7 @@ final class ConcurrentReadersTest {
               int count = 0;
               for (; !isOver.get(); count++) {
                 writer.checkpoint();
-                store.clean(true, () -> {});
+                store.clean(() -> {});
               }
               return count;
             });

@@ -154,6 +154,16 @@ final class DamageTest {
   }
 
   @Test
+  void aStoreWhoseIndexCannotBeCreatedNowIsNotGivenUp() throws IOException {
+    Path obstacle = Files.createDirectories(sound.resolve("index.tmp/file"));
+
+    assertThatThrownBy(() -> stores.open(sound)).isInstanceOf(StoreFailedException.class);
+
+    DurableFiles.deleteTree(obstacle);
+    stores.open(sound).orElseThrow().close();
+  }
+
+  @Test
   void aMissingFileIsFound() throws IOException {
     for (Path name : files(sound)) {
       requireFound(name, Files::delete);

@@ -76,7 +76,7 @@ final class PowerCutTest {
       while (writtenRevision < REVISIONS_PER_STORE && cuts < CUTS) {
         write(workload);
         switch (random.nextInt(8)) {
-          case 0, 1 -> store.clean(random.nextBoolean(), () -> {});
+          case 0, 1 -> store.clean(() -> {});
           case 2 -> store.reclaim().ifPresent(Runnable::run);
           case 3 -> erase(store);
           default -> checkpointBesideWrites(store, workload);
@@ -100,7 +100,7 @@ final class PowerCutTest {
     try (MvccStore.PendingCheckpoint pending = store.freeze(new byte[0])) {
       write(workload);
       if (random.nextBoolean()) {
-        store.clean(true, () -> {});
+        store.clean(() -> {});
       }
       // Some are abandoned, as when the log is behind.
       if (random.nextInt(5) > 0) {

@@ -110,7 +110,7 @@ final class StoreWorkload {
     while (true) {
       workload.runUpTo(store.position().revision() + 1);
       DirectWriter.save(store);
-      store.clean(false, () -> {});
+      store.clean(() -> {});
       store.reclaim().ifPresent(merge -> new Thread(merge).start());
     }
   }
