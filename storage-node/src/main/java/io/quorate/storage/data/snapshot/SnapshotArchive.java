@@ -1,5 +1,6 @@
 package io.quorate.storage.data.snapshot;
 
+import java.nio.ByteBuffer;
 import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +110,7 @@ public final class SnapshotArchive {
         delete(older.path());
       }
     }
-    Files.createFile(markOf(added));
+    DurableFiles.write(markOf(added), ByteBuffer.allocate(0));
     deleteAllBut(retained);
   }
 
@@ -132,6 +133,8 @@ public final class SnapshotArchive {
     }
     delete(target);
     Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    // Before an older snapshot is deleted, so that a crash leaves one of the two.
+    DurableFiles.syncDirectory(directory);
     return describe(target);
   }
 
