@@ -394,6 +394,8 @@ class ClusterLifeTest {
       transfer(group, "n1");
     }
     Map<String, String> token = Tokens.bearer(catalog, "owner");
+    // A new leader serves once it has applied an entry of its own term.
+    TestCluster.eventually(15_000, "scan", () -> scan(token, ScanRequest.newBuilder(), 0));
     BatchRequest.Builder batch = BatchRequest.newBuilder();
     List<String> names = IntStream.range(0, 500).mapToObj(i -> "scan/" + (10_000 + i)).toList();
     for (String name : names) {

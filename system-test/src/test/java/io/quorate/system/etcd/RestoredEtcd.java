@@ -33,7 +33,9 @@ record RestoredEtcd(Process process, EtcdClient client) implements AutoCloseable
    */
   static RestoredEtcd start(Path server, Path snapshot) throws Exception {
     boolean isOld = run(server.toString(), "--version").contains("Version: 3.4.");
-    String tool = isOld ? server.resolveSibling("etcdctl").toString() : "etcdutl";
+    // Debian has the server and the client in two packages, which may be in different places.
+    Path beside = server.resolveSibling(isOld ? "etcdctl" : "etcdutl");
+    String tool = (Files.isExecutable(beside) ? beside : beside.getFileName()).toString();
     Path home = Files.createTempDirectory(snapshot.getParent(), "etcd");
     String url = "http://127.0.0.1:" + ReservedPort.next();
     String peer = "http://127.0.0.1:" + ReservedPort.next();

@@ -73,8 +73,8 @@ public record LoadSpec(
   }
 
   /**
-   * Each plan draws other keys. With one seed, a turn would repeat the keys of its warm-up, and find
-   * them in every cache.
+   * Each plan draws other keys. With one seed, a turn would repeat the keys of its warm-up, and
+   * find them in every cache.
    */
   public LoadPlan plan(Duration duration) {
     Workload drawn =

@@ -1,8 +1,8 @@
 package io.quorate.storage.data.snapshot;
 
-import java.nio.ByteBuffer;
 import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

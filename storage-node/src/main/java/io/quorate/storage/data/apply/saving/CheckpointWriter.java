@@ -11,7 +11,6 @@ import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -229,7 +228,8 @@ public final class CheckpointWriter {
   public void freeSpace() {
     // Another thread that waits for this run gives up its checkpoint within that time.
     if (backlog().freedBytes() > 0
-        && Uninterruptibles.tryLockUninterruptibly(writing, Duration.ofMillis(2 * MAX_WAIT_MS))) {
+        && Uninterruptibles.tryLockUninterruptibly(
+            writing, 2 * MAX_WAIT_MS, TimeUnit.MILLISECONDS)) {
       try {
         tryCheckpoint();
       } finally {

@@ -108,6 +108,7 @@ public final class StoreOpener {
       Files.deleteIfExists(directories.earlierUsageFile());
       DurableFiles.deleteTree(old);
       earlierFormat = null;
+      LOG.info("store converted, and the earlier one deleted directory={}", old);
     }
   }
 
