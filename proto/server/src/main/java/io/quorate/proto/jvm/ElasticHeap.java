@@ -13,6 +13,9 @@ public final class ElasticHeap {
 
   private static final String ENABLED = "quorate.heap.elastic";
 
+  /** See {@link HeapPolicy#isCollectionDue}. Without it, only a full heap is collected. */
+  private static final String GARBAGE_MB = "quorate.heap.garbage_mb";
+
   private ElasticHeap() {}
 
   /**
@@ -34,13 +37,18 @@ public final class ElasticHeap {
 
   private static void followLoad(SerialHeap heap) {
     HeapPolicy policy = new HeapPolicy();
+    long garbageBytes = (long) Integer.getInteger(GARBAGE_MB, Integer.MAX_VALUE) << 20;
     try {
       while (true) {
         TimeUnit.SECONDS.sleep(HeapPolicy.CHECK_SECONDS);
         switch (policy.next(heap.takeAllocatedBytes(), heap.survivedBytes(), heap.isShrunk())) {
           case SHRINK -> policy.paused(resize("idle", heap::shrink));
           case GROW -> policy.paused(resize("load", heap::grow));
-          case KEEP -> {}
+          case KEEP -> {
+            if (HeapPolicy.isCollectionDue(heap.oldBytes(), heap.survivedBytes(), garbageBytes)) {
+              heap.collect();
+            }
+          }
         }
       }
     } catch (InterruptedException e) {

@@ -28,6 +28,9 @@ final class HeapPolicy {
   /** A full collection's pause grows with the live objects. */
   private static final long MAX_LIVE_BYTES = 64 << 20;
 
+  /** With many live objects, early collections must stay rare. */
+  private static final int USED_TO_LIVE_BYTES = 3;
+
   /** A leader that pauses for longer can lose its office at the default election timeout. */
   private static final long MAX_PAUSE_MS = 500;
 
@@ -73,6 +76,18 @@ final class HeapPolicy {
     backoffSeconds = Math.min(2 * backoffSeconds, MAX_BACKOFF_SECONDS);
     liveBytes = Long.MAX_VALUE;
     return Step.SHRINK;
+  }
+
+  /**
+   * Whether the old generation should be collected before it is full. Garbage would otherwise touch
+   * all of a heap that is meant for many clients, and the system would never get that memory back.
+   *
+   * @param usedBytes of the old generation
+   * @param survivedBytes what the last full collection has left
+   * @param garbageBytes how much of the old generation may fill, however few objects are live
+   */
+  static boolean isCollectionDue(long usedBytes, long survivedBytes, long garbageBytes) {
+    return usedBytes > Math.max(garbageBytes, USED_TO_LIVE_BYTES * survivedBytes);
   }
 
   /** Records how long a step took. A process with little CPU time must not repeat it often. */

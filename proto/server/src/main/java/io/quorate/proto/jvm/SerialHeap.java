@@ -73,6 +73,10 @@ final class SerialHeap {
     return eden.getUsage().getCommitted() < grownEdenBytes * 9 / 10;
   }
 
+  long oldBytes() {
+    return old.getUsage().getUsed();
+  }
+
   /** What the last full collection has left. */
   long survivedBytes() {
     return old.getCollectionUsage().getUsed();
@@ -97,7 +101,8 @@ final class SerialHeap {
     flags.setVMOption(MIN_FREE, "99");
   }
 
-  private void collect() {
+  /** Keeps the size. */
+  void collect() {
     System.gc();
     takeAllocatedBytes();
   }

@@ -42,6 +42,15 @@ final class HeapPolicyTest {
   }
 
   @Test
+  void garbageIsCollectedEarlyUnlessManyObjectsAreLive() {
+    long allowed = 192 << 20;
+    assertThat(HeapPolicy.isCollectionDue(190 << 20, 20 << 20, allowed)).isFalse();
+    assertThat(HeapPolicy.isCollectionDue(200 << 20, 20 << 20, allowed)).isTrue();
+    assertThat(HeapPolicy.isCollectionDue(590 << 20, 200 << 20, allowed)).isFalse();
+    assertThat(HeapPolicy.isCollectionDue(610 << 20, 200 << 20, allowed)).isTrue();
+  }
+
+  @Test
   void aLightLoadChangesNeitherSize() {
     assertThat(run(3_600, LIGHT)).isEmpty();
     isShrunk = true;
