@@ -194,7 +194,7 @@ final class ControllerWiring {
             members,
             spreader,
             backups,
-            new SnapshotSchedule(() -> process.live.get().raft()));
+            new SnapshotSchedule(() -> process.live.get().raft(), local.archives));
 
     NodeReporter reporter =
         new NodeReporter(

@@ -130,7 +130,8 @@ public final class CheckpointSchedule {
       machine.checkpoints().checkpoint();
       machine.upkeep().clean();
       activity.pauseMs = 0;
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
+      // The other groups still get their checkpoints.
       LOG.warn("checkpoint failed, retrying group={} error={}", machine.groupId(), e.toString());
       activity.pauseMs = Math.min(MAX_AGE_MS, Math.max(RETRY_MS, 2 * activity.pauseMs));
     }

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.snapshot.SnapshotArchive;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import io.quorate.storage.platform.file.DurableFiles;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -133,8 +135,19 @@ public final class SnapshotArchives {
     return ErrorCode.NOT_FOUND.error("%s has no snapshot %s".formatted(nodeId, snapshotId), cause);
   }
 
+  /**
+   * Creates a snapshot, and keeps it as a requested one. Raft writes no second one at the same
+   * index, and the archive lacks the first one if an operator has deleted it, or if it came from
+   * the leader.
+   */
+  public CompletionStage<SnapshotInfo> create(RaftReplica replica) {
+    return replica
+        .snapshot()
+        .thenApplyAsync(done -> add(replica.groupId(), replica.snapshotDirectory()));
+  }
+
   /** Links one of Raft's snapshots into its group's archive. */
-  public SnapshotInfo add(String groupId, Path snapshot) {
+  SnapshotInfo add(String groupId, Path snapshot) {
     return describe(
         groupId,
         UncheckedIo.get(

@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Triggers snapshots by number of log entries and by age. The replica itself triggers those by size
- * of the log. For one thread.
+ * of the log. An operator has configured these, so the archive keeps them like requested ones. For
+ * one thread.
  */
 public final class SnapshotSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
@@ -19,13 +20,15 @@ public final class SnapshotSchedule {
   private static final long RETRY_MS = 60_000;
 
   private final Supplier<NodeConfig.Raft> config;
+  private final SnapshotArchives archives;
   private final Map<String, LastSnapshot> groups = new HashMap<>();
 
   /** A replica's newest snapshot index, when it was first seen, and when the last attempt began. */
   private record LastSnapshot(long index, long sinceMs, long attemptedMs) {}
 
-  public SnapshotSchedule(Supplier<NodeConfig.Raft> config) {
+  public SnapshotSchedule(Supplier<NodeConfig.Raft> config, SnapshotArchives archives) {
     this.config = config;
+    this.archives = archives;
   }
 
   public void tick(RaftReplica replica, long nowMs) {
@@ -37,8 +40,8 @@ public final class SnapshotSchedule {
     if (!replica.isLogNeededByFollower()
         && isDue(groupId, status.snapshotIndex(), status.appliedIndex(), nowMs)) {
       var unused =
-          replica
-              .snapshot()
+          archives
+              .create(replica)
               .whenComplete(
                   (done, error) -> {
                     if (error != null) {

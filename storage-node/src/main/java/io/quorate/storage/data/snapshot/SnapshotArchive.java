@@ -125,6 +125,12 @@ public final class SnapshotArchive {
     Path target;
     try (SnapshotParts parts = SnapshotParts.open(snapshot)) {
       target = directory.resolve(groupId + "-" + parts.position().appliedIndex() + SUFFIX);
+      if (isLinked(parts, target)) {
+        // A download may be reading it, so it stays in place.
+        Files.deleteIfExists(markOf(target));
+        DurableFiles.syncDirectory(directory);
+        return describe(target);
+      }
       if (parts.isFull()) {
         Files.createLink(temporary, parts.files().get(0));
       } else {
@@ -136,6 +142,16 @@ public final class SnapshotArchive {
     // Before an older snapshot is deleted, so that a crash leaves one of the two.
     DurableFiles.syncDirectory(directory);
     return describe(target);
+  }
+
+  private static boolean isLinked(SnapshotParts parts, Path target) throws IOException {
+    for (Path file : parts.files()) {
+      Path link = parts.isFull() ? target : target.resolve(file.getFileName());
+      if (!Files.exists(link) || !Files.isSameFile(file, link)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Renames a snapshot before it deletes the files, so that no partial one is ever listed. */

@@ -95,16 +95,7 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives, Leade
   }
 
   private CompletionStage<SnapshotInfo> createSnapshot(CreateSnapshotRequest request) {
-    RaftReplica replica = requireServing(request.getGroupId()).replica();
-    return replica.snapshot().thenApplyAsync(done -> newestSnapshot(request.getGroupId(), replica));
-  }
-
-  /**
-   * Marks Raft's newest snapshot as requested. Raft writes no second one at the same index, and the
-   * archive lacks the first one if an operator has deleted it, or if it came from the leader.
-   */
-  private SnapshotInfo newestSnapshot(String groupId, RaftReplica replica) {
-    return archives.add(groupId, replica.snapshotDirectory());
+    return archives.create(requireServing(request.getGroupId()).replica());
   }
 
   private CompletionStage<TruncateLogResponse> truncateLog(TruncateLogRequest request) {

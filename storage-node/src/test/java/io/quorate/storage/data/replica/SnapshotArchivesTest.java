@@ -36,6 +36,23 @@ final class SnapshotArchivesTest {
   }
 
   @Test
+  void aRequestLeavesAnArchivedSnapshotInPlaceForItsReaders() throws IOException {
+    SnapshotArchives archives = new SnapshotArchives(directory, "n1");
+    try (SavedReplica replica = new SavedReplica(archives.home("g1"))) {
+      replica.put("first", new byte[100_000]);
+      replica.saveSnapshot();
+      replica.put("second", new byte[10]);
+      Path newest = replica.saveSnapshot();
+      Path archived = archives.of("g1").list().get(0).path();
+      Path witness = Files.createFile(archived.resolve("witness"));
+
+      archives.add("g1", newest);
+
+      assertThat(witness).exists();
+    }
+  }
+
+  @Test
   void theDownloadOfAnIncrementalSnapshotIsItsManifestAndThenItsParts() throws IOException {
     SnapshotArchives archives = new SnapshotArchives(directory, "n1");
     ByteString expected = ByteString.EMPTY;

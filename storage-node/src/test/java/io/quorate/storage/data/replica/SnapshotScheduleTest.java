@@ -4,15 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.Replication;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotScheduleTest {
   private static final long MINUTE = 60_000;
 
+  @TempDir Path directory;
+
+  private SnapshotSchedule schedule(long entries, long intervalMs) {
+    return new SnapshotSchedule(
+        () -> new NodeConfig.Raft(1, 1, 1, 1, entries, intervalMs, new Replication(1, 1)),
+        new SnapshotArchives(directory, "n1"));
+  }
+
   @Test
   void aSnapshotIsDueAfterSoManyEntries() {
-    SnapshotSchedule schedule =
-        new SnapshotSchedule(() -> new NodeConfig.Raft(1, 1, 1, 1, 100, 0, new Replication(1, 1)));
+    SnapshotSchedule schedule = schedule(100, 0);
     assertThat(schedule.isDue("g1", 5, 104, 0)).isFalse();
     assertThat(schedule.isDue("g1", 5, 105, 1)).isTrue();
     assertThat(schedule.isDue("g1", 5, 106, 2)).as("while it is being made").isFalse();
@@ -24,9 +33,7 @@ class SnapshotScheduleTest {
 
   @Test
   void snapshotsContinueAfterTheClockHasGoneBack() {
-    SnapshotSchedule schedule =
-        new SnapshotSchedule(
-            () -> new NodeConfig.Raft(1, 1, 1, 1, 100, 10 * MINUTE, new Replication(1, 1)));
+    SnapshotSchedule schedule = schedule(100, 10 * MINUTE);
     assertThat(schedule.isDue("g1", 5, 5, 600 * MINUTE)).isFalse();
     assertThat(schedule.isDue("g2", 5, 5, 600 * MINUTE)).isFalse();
     assertThat(schedule.isDue("g1", 5, 105, 0)).isTrue();
@@ -36,9 +43,7 @@ class SnapshotScheduleTest {
 
   @Test
   void aSnapshotIsDueAfterATimeWithEntries() {
-    SnapshotSchedule schedule =
-        new SnapshotSchedule(
-            () -> new NodeConfig.Raft(1, 1, 1, 1, 0, 10 * MINUTE, new Replication(1, 1)));
+    SnapshotSchedule schedule = schedule(0, 10 * MINUTE);
     assertThat(schedule.isDue("g1", 5, 6, 0)).isFalse();
     assertThat(schedule.isDue("g1", 5, 5, 10 * MINUTE)).isFalse();
     assertThat(schedule.isDue("g1", 5, 6, 10 * MINUTE)).isTrue();
