@@ -28,6 +28,8 @@
     <module>system-test/test-report</module>
     <module>proto</module>
     <module>proto/server</module>
+    <module>cluster-model</module>
+    <module>server-runtime</module>
     <module>storage-node</module>
     <module>gateway</module>
     <module>admin-ui</module>
@@ -259,6 +261,16 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-proto-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-cluster-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-server-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,7 +22,7 @@
     <!-- The operator's commands read the servers' files: configuration, keys, backups and audit logs. -->
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-proto-server</artifactId>
+      <artifactId>quorate-server-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -9,7 +9,7 @@ log=$target/build.log
 build_seconds=${QUORATE_BUILD_SECONDS:-1800}
 # To the trial cluster, it would be an unknown setting.
 unset QUORATE_BUILD_SECONDS
-modules="proto proto/server storage-node gateway admin-ui client cli"
+modules="proto proto/server cluster-model server-runtime storage-node gateway admin-ui client cli"
 
 # Whether any source is newer than the last build. A deleted file shows in its directory's time.
 stale() {

@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-proto-server</artifactId>
+      <artifactId>quorate-server-runtime</artifactId>
     </dependency>
     <!-- Static files only, served from the class path. -->
     <dependency>

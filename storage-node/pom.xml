@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-proto-server</artifactId>
+      <artifactId>quorate-server-runtime</artifactId>
     </dependency>
 
     <dependency>

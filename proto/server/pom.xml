@@ -13,7 +13,7 @@
 
   <artifactId>quorate-proto-server</artifactId>
   <name>Quorate proto-server</name>
-  <description>What gateways, storage nodes and the operator's commands share beyond the public API: internal messages, frames, the catalog, tokens</description>
+  <description>What only servers send: internal messages, frames, and etcd's messages and snapshots</description>
 
   <properties>
     <!-- Only the client is built beside this module. -->
@@ -36,47 +36,6 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-common</artifactId>
-    </dependency>
-    <!-- Of the token verifier. It is optional, so that the archive of the CLI does not get it. -->
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: the signatures of tokens. -->
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-auth-jwt</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: password hashes. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>com.password4j</groupId>
-      <artifactId>password4j</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: servers' metrics. -->
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: servers' log levels. -->
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: servers' configuration files. -->
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

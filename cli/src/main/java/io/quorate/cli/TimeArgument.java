@@ -1,9 +1,9 @@
 package io.quorate.cli;
 
+import io.quorate.model.watch.Positions;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.proto.time.TimeText;
-import io.quorate.proto.watch.Positions;
 import java.lang.management.ManagementFactory;
 import java.time.ZoneId;
 import java.util.OptionalLong;

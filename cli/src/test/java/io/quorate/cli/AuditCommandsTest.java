@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditRecord;
-import io.quorate.proto.audit.AuditLine;
+import io.quorate.model.audit.AuditLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -7,7 +7,6 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -16,7 +15,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 /** The directions between packages, as docs/internals/ARCHITECTURE.md has them. */
 @AnalyzeClasses(packages = "io.quorate.storage", importOptions = ArchitectureTest.MainClasses.class)
@@ -141,19 +139,6 @@ class ArchitectureTest {
               ROOT + "cluster.rpc..",
               ROOT + "cluster.client..",
               ROOT + "service..");
-
-  @Test
-  void plannersAndPlacementArePure() {
-    noClasses()
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(
-            "io.vertx..", "java.nio.file..", "io.quorate.proto.rpc..", "io.quorate.proto.grpc..")
-        .check(
-            new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.quorate.proto.plan", "io.quorate.proto.placement"));
-  }
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =

@@ -9,7 +9,7 @@ import io.quorate.client.admin.ApiKeyInfo;
 import io.quorate.client.admin.IssuerInfo;
 import io.quorate.client.admin.IssuerInfo.Grant;
 import io.quorate.client.admin.TenantDefinition;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

@@ -5,7 +5,7 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.output.OutputOptions;
 import io.quorate.cli.output.Table;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.quorate.cli.certs;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.proto.certs.Pem;
-import io.quorate.proto.certs.Signer;
+import io.quorate.model.certs.Pem;
+import io.quorate.model.certs.Signer;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.quorate.cli.certs;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.proto.certs.Pem;
+import io.quorate.model.certs.Pem;
 import io.quorate.proto.file.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;

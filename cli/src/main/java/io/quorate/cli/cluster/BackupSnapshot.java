@@ -3,7 +3,7 @@ package io.quorate.cli.cluster;
 import io.quorate.cli.Shell;
 import io.quorate.cli.bulk.ScratchFiles;
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.backup.StoredBackups;
+import io.quorate.model.backup.StoredBackups;
 import io.quorate.proto.etcd.EntrySpool;
 import io.quorate.proto.etcd.EtcdSnapshotWriter;
 import io.quorate.proto.etcd.SnapshotPlan;

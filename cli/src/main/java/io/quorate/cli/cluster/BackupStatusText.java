@@ -10,7 +10,7 @@ import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupStatus;
 import io.quorate.client.admin.RestorableRange;
 import io.quorate.client.admin.RestorableTimes;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.quorate.client.admin.IssuerInfo;
 import io.quorate.client.admin.IssuerInfo.Grant;
 import io.quorate.client.admin.IssuerRequests.PutIssuer;
 import io.quorate.client.admin.IssuerRequests.UpdateIssuer;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.ArrayList;

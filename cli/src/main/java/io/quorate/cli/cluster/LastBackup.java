@@ -3,7 +3,7 @@ package io.quorate.cli.cluster;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.ListBackups;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.QuorateException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

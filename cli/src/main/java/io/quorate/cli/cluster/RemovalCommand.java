@@ -5,7 +5,7 @@ import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MembershipPlan;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import java.util.Objects;
 import picocli.CommandLine.Option;
 

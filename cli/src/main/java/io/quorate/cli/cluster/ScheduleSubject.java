@@ -7,7 +7,7 @@ import io.quorate.client.admin.BackupRequests.ScheduleGroupBackups;
 import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
 import io.quorate.client.admin.BackupRequests.UnscheduleGroupBackups;
 import io.quorate.client.admin.BackupScheduleInfo;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

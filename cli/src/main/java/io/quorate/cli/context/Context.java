@@ -3,7 +3,7 @@ package io.quorate.cli.context;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.cli.Shell;
 import io.quorate.client.Tokens;
-import io.quorate.proto.access.ExternalAccess;
+import io.quorate.model.access.ExternalAccess;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;

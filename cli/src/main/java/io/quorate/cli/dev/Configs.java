@@ -10,7 +10,7 @@ import io.quorate.cli.PrivateFiles;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.file.TextFile;
-import io.quorate.proto.settings.YamlText;
+import io.quorate.runtime.settings.YamlText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

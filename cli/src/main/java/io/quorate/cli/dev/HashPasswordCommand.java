@@ -2,7 +2,7 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
-import io.quorate.proto.secret.Passwords;
+import io.quorate.model.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

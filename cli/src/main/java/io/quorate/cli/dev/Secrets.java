@@ -2,10 +2,10 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.proto.certs.CertificateKind;
-import io.quorate.proto.secret.MasterKeys;
-import io.quorate.proto.secret.Passwords;
-import io.quorate.proto.secret.RandomBytes;
+import io.quorate.model.certs.CertificateKind;
+import io.quorate.model.secret.MasterKeys;
+import io.quorate.model.secret.Passwords;
+import io.quorate.model.secret.RandomBytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.quorate.client.admin.EtcdRequests.SetClientCas;
 import io.quorate.client.admin.UserRequests;
 import io.quorate.client.admin.UserRequests.CreateApiKey;
 import io.quorate.client.admin.UserRequests.CreateUser;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.tls.ClientCa;

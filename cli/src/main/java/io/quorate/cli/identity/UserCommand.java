@@ -11,7 +11,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.client.Identities;
 import io.quorate.client.admin.UserInfo;
 import io.quorate.client.admin.UserRequests.TenantGrant;
-import io.quorate.proto.access.ExternalAccess;
+import io.quorate.model.access.ExternalAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

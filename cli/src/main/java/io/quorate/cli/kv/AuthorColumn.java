@@ -3,7 +3,7 @@ package io.quorate.cli.kv;
 import io.quorate.cli.Shell;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Auth;
-import io.quorate.proto.access.ExternalAccess;
+import io.quorate.model.access.ExternalAccess;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Author;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.KeyValue;
+import io.quorate.model.scan.Folders;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.scan.Folders;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

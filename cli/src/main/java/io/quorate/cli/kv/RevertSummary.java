@@ -5,7 +5,7 @@ import io.quorate.cli.output.MatchLines;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.admin.KeyMatch;
 import io.quorate.client.admin.RevertPreview.RevertedKey;
-import io.quorate.proto.kv.RevertEffect;
+import io.quorate.model.kv.RevertEffect;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.quorate.cli.machine;
 
 import com.google.protobuf.ByteString;
 import io.quorate.cli.certs.PemFiles;
-import io.quorate.proto.machine.MachineTokens;
+import io.quorate.model.machine.MachineTokens;
 import io.quorate.proto.tls.ClusterCertificate;
 import io.quorate.proto.tls.QuorateRoot;
 import io.quorate.proto.tls.TrustManagers;

@@ -5,7 +5,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.certs.CertificateRow;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.settings.YamlEdit;
+import io.quorate.runtime.settings.YamlEdit;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.HashMap;

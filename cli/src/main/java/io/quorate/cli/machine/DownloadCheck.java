@@ -2,9 +2,9 @@ package io.quorate.cli.machine;
 
 import io.quorate.cli.CliException;
 import io.quorate.internal.v1.SharedConfiguration;
+import io.quorate.model.machine.SharedFile;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.admin.BackupEnvelope;
-import io.quorate.proto.machine.SharedFile;
-import io.quorate.proto.secret.MasterKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.quorate.client.admin.BackupRequests.ScheduleBackups;
 import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.ListJobs;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.function.Supplier;

@@ -2,7 +2,7 @@ package io.quorate.cli.machine;
 
 import io.quorate.cli.Shell;
 import io.quorate.internal.v1.MachineRequest;
-import io.quorate.proto.machine.MachineProofs;
+import io.quorate.model.machine.MachineProofs;
 import java.io.IOException;
 import java.time.Duration;
 

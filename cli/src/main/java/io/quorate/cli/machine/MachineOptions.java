@@ -2,8 +2,8 @@ package io.quorate.cli.machine;
 
 import io.netty.util.NetUtil;
 import io.quorate.cli.UsageChecks;
+import io.quorate.model.machine.MachineNames;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.machine.MachineNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;

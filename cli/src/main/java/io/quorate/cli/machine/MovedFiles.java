@@ -4,7 +4,7 @@ import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.Shell;
 import io.quorate.cli.certs.CertificateRow;
 import io.quorate.cli.context.SavedSessions;
-import io.quorate.proto.machine.MovedFrom;
+import io.quorate.model.machine.MovedFrom;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

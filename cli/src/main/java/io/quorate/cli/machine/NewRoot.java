@@ -2,7 +2,7 @@ package io.quorate.cli.machine;
 
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.SharedConfiguration;
-import io.quorate.proto.certs.RootAuthority;
+import io.quorate.model.certs.RootAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

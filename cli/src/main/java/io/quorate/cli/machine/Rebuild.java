@@ -11,7 +11,7 @@ import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.internal.v1.SharedConfiguration;
-import io.quorate.proto.backup.StoreSummary;
+import io.quorate.model.backup.StoreSummary;
 import io.quorate.proto.time.TimeSpan;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.quorate.cli.machine;
 
 import io.quorate.internal.v1.SharedConfiguration;
+import io.quorate.model.machine.SharedFile;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.machine.SharedFile;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

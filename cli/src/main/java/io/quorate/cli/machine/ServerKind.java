@@ -1,6 +1,6 @@
 package io.quorate.cli.machine;
 
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 
 /** A server on a machine, with the names of its files. */
 enum ServerKind {

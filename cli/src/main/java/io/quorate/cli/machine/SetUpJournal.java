@@ -3,8 +3,8 @@ package io.quorate.cli.machine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CliException;
+import io.quorate.model.machine.SharedFile;
 import io.quorate.proto.bytes.Sha256;
-import io.quorate.proto.machine.SharedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

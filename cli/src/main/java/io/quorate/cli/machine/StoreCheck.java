@@ -4,7 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.Shell;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.internal.v1.SharedConfiguration;
-import io.quorate.proto.backup.StoreSummary;
+import io.quorate.model.backup.StoreSummary;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

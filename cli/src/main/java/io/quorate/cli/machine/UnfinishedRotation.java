@@ -2,8 +2,8 @@ package io.quorate.cli.machine;
 
 import io.quorate.cli.Shell;
 import io.quorate.internal.v1.SecretsRecord;
-import io.quorate.proto.machine.SharedFile;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.machine.SharedFile;
+import io.quorate.model.secret.MasterKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

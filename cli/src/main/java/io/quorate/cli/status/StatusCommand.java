@@ -19,7 +19,7 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.client.admin.NodeInfo;
 import io.quorate.client.admin.TenantUsage;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

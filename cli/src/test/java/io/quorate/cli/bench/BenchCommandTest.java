@@ -11,7 +11,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.quorate.cli.Cli;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.fake.FakeGateway;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.proto.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;

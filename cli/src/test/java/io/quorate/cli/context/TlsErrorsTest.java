@@ -14,7 +14,7 @@ import io.quorate.cli.fake.FakeGateway;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
 import io.quorate.client.Tokens;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.SharedConfiguration;
-import io.quorate.proto.certs.RootAuthority;
+import io.quorate.model.certs.RootAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

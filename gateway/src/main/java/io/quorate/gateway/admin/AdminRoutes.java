@@ -47,7 +47,7 @@ import io.quorate.gateway.metrics.GatewayHistory;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.gateway.upstream.NodeClient;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -3,7 +3,7 @@ package io.quorate.gateway.audit;
 import io.quorate.gateway.audit.AuditReader.Range;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.LineResponse;
-import io.quorate.proto.audit.AuditLine;
+import io.quorate.model.audit.AuditLine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.quorate.gateway.audit;
 
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.RevertScope;
-import io.quorate.proto.audit.AuditLine;
-import io.quorate.proto.audit.KeyEvents;
-import io.quorate.proto.audit.PriorState;
-import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.model.audit.AuditLine;
+import io.quorate.model.audit.KeyEvents;
+import io.quorate.model.audit.PriorState;
+import io.quorate.model.job.RevertWorks;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
-import io.quorate.proto.audit.KeyEvents;
+import io.quorate.model.audit.KeyEvents;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,8 +1,8 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.catalog.RequestOrigin;
-import io.quorate.proto.access.Authorizer;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;

@@ -1,8 +1,8 @@
 package io.quorate.gateway.auth;
 
 import com.google.protobuf.ByteString;
+import io.quorate.model.secret.RandomBytes;
 import io.quorate.proto.bytes.Sha256;
-import io.quorate.proto.secret.RandomBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TokenBasis;
 import io.quorate.internal.v1.UseApiKeyRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.RoleNames;
+import io.quorate.model.access.RoleNames;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;

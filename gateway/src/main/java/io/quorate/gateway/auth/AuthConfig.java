@@ -2,8 +2,8 @@ package io.quorate.gateway.auth;
 
 import io.quorate.gateway.http.TrustedProxies;
 import io.quorate.gateway.issuer.IssuerAccess;
-import io.quorate.proto.access.TokenClaims;
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.access.TokenClaims;
+import io.quorate.model.secret.MasterKeySource;
 
 /**
  * The section {@code auth} of the gateway's configuration.

@@ -1,7 +1,7 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.catalog.RequestOrigin;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

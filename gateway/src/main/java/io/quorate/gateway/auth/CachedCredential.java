@@ -3,7 +3,7 @@ package io.quorate.gateway.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.function.LongSupplier;

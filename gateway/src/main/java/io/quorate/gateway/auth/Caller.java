@@ -1,6 +1,6 @@
 package io.quorate.gateway.auth;
 
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.vertx.core.Future;
 
 /**

@@ -6,7 +6,7 @@ import io.quorate.gateway.issuer.ExternalIdentity;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TokenBasis;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.ExternalAccess;
+import io.quorate.model.access.ExternalAccess;
 import io.vertx.core.Future;
 
 /**

@@ -5,7 +5,7 @@ import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.issuer.ExternalIdentity;
 import io.quorate.gateway.issuer.TokenExchange;
-import io.quorate.proto.access.TokenClaims;
+import io.quorate.model.access.TokenClaims;
 import io.vertx.core.Future;
 import java.time.Clock;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.quorate.gateway.auth;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.access.SignedToken;
-import io.quorate.proto.access.TokenVerifier;
+import io.quorate.model.access.SignedToken;
+import io.quorate.model.access.TokenVerifier;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigInteger;

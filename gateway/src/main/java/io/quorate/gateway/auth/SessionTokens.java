@@ -2,11 +2,11 @@ package io.quorate.gateway.auth;
 
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.TokenBasis;
-import io.quorate.proto.access.CustomRoles;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.access.SignedToken;
-import io.quorate.proto.access.TokenClaims;
-import io.quorate.proto.access.TokenVerifier;
+import io.quorate.model.access.CustomRoles;
+import io.quorate.model.access.Principal;
+import io.quorate.model.access.SignedToken;
+import io.quorate.model.access.TokenClaims;
+import io.quorate.model.access.TokenVerifier;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

@@ -1,9 +1,9 @@
 package io.quorate.gateway.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import io.quorate.proto.access.SignedToken;
-import io.quorate.proto.access.TokenClaims;
-import io.quorate.proto.access.TokenVerifier;
+import io.quorate.model.access.SignedToken;
+import io.quorate.model.access.TokenClaims;
+import io.quorate.model.access.TokenVerifier;
 import io.vertx.core.Future;
 import java.util.Optional;
 

@@ -12,7 +12,7 @@ import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.gateway.problem.Problem;
 import io.quorate.gateway.problem.ProblemException;
-import io.quorate.proto.access.TokenVerifier;
+import io.quorate.model.access.TokenVerifier;
 import io.quorate.proto.admin.Member;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

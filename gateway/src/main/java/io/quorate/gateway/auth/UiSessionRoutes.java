@@ -8,7 +8,7 @@ import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.IgnoredInput;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;

@@ -1,8 +1,8 @@
 package io.quorate.gateway.batch;
 
-import io.quorate.proto.fair.FairQueue;
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Limits;
+import io.quorate.runtime.fair.FairQueue;
+import io.quorate.runtime.fair.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;

@@ -1,11 +1,11 @@
 package io.quorate.gateway.batch;
 
+import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.routing.ShardLayout;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.ReadRoutes;
-import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.ShardLayout;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -1,11 +1,11 @@
 package io.quorate.gateway.batch;
 
+import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GroupLeader;
 import io.quorate.proto.grpc.NearestReplica;
-import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.RoutingTable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorate.gateway.batch;
 
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
-import io.quorate.proto.pipeline.MinRoundTrip;
+import io.quorate.runtime.fair.Work;
+import io.quorate.runtime.pipeline.MinRoundTrip;
 
 /**
  * Estimates how long a frame to one group spends in the network: on the way to its node and back,

@@ -1,6 +1,6 @@
 package io.quorate.gateway.batch;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import java.util.HashMap;
 import java.util.Map;
 

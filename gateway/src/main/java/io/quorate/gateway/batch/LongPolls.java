@@ -1,12 +1,12 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.model.routing.GroupRoute;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.grpc.GroupLeader;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,14 +1,14 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.gateway.trace.TracedRequest;
+import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.routing.TenantRoute;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.FairQueue;
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.WriteContext;
-import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.vertx.VertxContexts;
+import io.quorate.runtime.fair.FairQueue;
+import io.quorate.runtime.fair.Work;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.OptionalLong;

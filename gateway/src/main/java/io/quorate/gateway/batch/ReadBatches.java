@@ -1,10 +1,10 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.model.catalog.LostShards;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
@@ -12,7 +12,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.runtime.fair.WorkEstimates;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

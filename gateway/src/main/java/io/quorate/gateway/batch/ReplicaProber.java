@@ -2,10 +2,10 @@ package io.quorate.gateway.batch;
 
 import com.google.protobuf.Int32Value;
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.model.routing.GroupRoute;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.NearestReplica;
 import io.quorate.proto.grpc.ReplicaProbe;
-import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.AsyncResult;
 
 /** Sends the probes by which stale reads find their replica. On one event loop only. */

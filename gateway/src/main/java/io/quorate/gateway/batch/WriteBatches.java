@@ -1,10 +1,10 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.model.catalog.LostShards;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
@@ -12,7 +12,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.runtime.fair.WorkEstimates;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.quorate.gateway.batch;
 
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.WriteContext;
-import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.quorate.gateway.bulk;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.proto.access.Authorizer;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;

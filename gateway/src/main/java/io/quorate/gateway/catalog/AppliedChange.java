@@ -3,7 +3,7 @@ package io.quorate.gateway.catalog;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import java.util.Optional;
 
 /** An applied catalog change with its result. Pure. */

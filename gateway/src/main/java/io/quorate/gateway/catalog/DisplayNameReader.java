@@ -2,8 +2,8 @@ package io.quorate.gateway.catalog;
 
 import com.google.protobuf.Parser;
 import io.quorate.internal.v1.DisplayNameBucket;
-import io.quorate.proto.access.ExternalAccess;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.access.ExternalAccess;
+import io.quorate.model.catalog.CatalogKeys;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.quorate.gateway.catalog;
 
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.internal.v1.Actor;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.RoutingContext;

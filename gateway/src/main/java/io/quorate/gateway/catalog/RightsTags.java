@@ -3,8 +3,8 @@ package io.quorate.gateway.catalog;
 import com.google.protobuf.MessageLite;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.proto.catalog.DefinitionTags;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.DefinitionTags;
+import io.quorate.model.catalog.FormatLevel;
 import org.jspecify.annotations.Nullable;
 
 /**

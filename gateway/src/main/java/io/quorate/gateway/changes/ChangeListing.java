@@ -2,7 +2,7 @@ package io.quorate.gateway.changes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.json.JsonWriter;
-import io.quorate.proto.kv.NewestChanges;
+import io.quorate.model.kv.NewestChanges;
 import io.quorate.proto.op.ChangeMark;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Modification;

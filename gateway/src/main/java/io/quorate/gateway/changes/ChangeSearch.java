@@ -1,16 +1,16 @@
 package io.quorate.gateway.changes;
 
+import io.quorate.model.kv.NewestChanges;
+import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.routing.RoutingTable;
+import io.quorate.model.routing.ShardLayout;
+import io.quorate.model.routing.TenantRoute;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.kv.NewestChanges;
 import io.quorate.proto.op.ChangeCursor;
 import io.quorate.proto.op.ChangeQuery;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
-import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.ShardLayout;
-import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package io.quorate.gateway.data;
 import com.google.protobuf.Message;
 import io.quorate.gateway.grpc.GrpcTimeout;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.QuorateException;
 

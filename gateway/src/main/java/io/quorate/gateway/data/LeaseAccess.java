@@ -1,7 +1,7 @@
 package io.quorate.gateway.data;
 
-import io.quorate.proto.access.Authorizer;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.access.Principal;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -4,7 +4,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.RequestId;

@@ -4,7 +4,7 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;

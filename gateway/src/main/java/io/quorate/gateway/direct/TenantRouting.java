@@ -5,7 +5,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.json.JsonArray;

@@ -15,7 +15,7 @@ import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.quota.DelayingAdmission;
 import io.quorate.gateway.quota.DelayingAdmission.Priority;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.XxHash64;

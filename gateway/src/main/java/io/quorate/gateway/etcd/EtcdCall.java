@@ -9,7 +9,7 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.rpc.CallTransport;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.etcd.rpc.Responses;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;

@@ -2,8 +2,8 @@ package io.quorate.gateway.etcd;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.settings.Setting;
-import io.quorate.proto.settings.Settings;
+import io.quorate.runtime.settings.Setting;
+import io.quorate.runtime.settings.Settings;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;

@@ -10,7 +10,7 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.internal.v1.health.HealthCheckRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse;
 import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;

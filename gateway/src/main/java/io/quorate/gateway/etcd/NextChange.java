@@ -5,12 +5,12 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchPage;
 import io.quorate.gateway.watch.WatchSink;
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.WatchStart;
+import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.WatchStart;
-import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 

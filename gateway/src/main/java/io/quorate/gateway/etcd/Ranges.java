@@ -7,7 +7,7 @@ import io.quorate.etcd.v3.RangeStreamResponse;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.etcd.rpc.Responses;
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.RangeSelection;

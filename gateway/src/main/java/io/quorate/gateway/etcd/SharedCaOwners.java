@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.quorate.etcd.v3.DeleteRangeRequest;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.metrics.RouteClass;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.vertx.grpc.common.GrpcStatus;
 

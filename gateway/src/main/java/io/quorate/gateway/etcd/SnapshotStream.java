@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.etcd.v3.SnapshotResponse;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
 import io.quorate.proto.etcd.EtcdSnapshotWriter;
 import io.quorate.proto.etcd.SnapshotPlan;
 import io.vertx.core.Future;

@@ -1,10 +1,10 @@
 package io.quorate.gateway.fair;
 
 import io.quorate.gateway.batch.LoopTimer;
-import io.quorate.proto.fair.Contention;
-import io.quorate.proto.fair.FairQueue;
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.vertx.VertxContexts;
+import io.quorate.runtime.fair.Contention;
+import io.quorate.runtime.fair.FairQueue;
+import io.quorate.runtime.fair.Work;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.quorate.gateway.grpc;
 import com.google.protobuf.Message;
 import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.http.BufferBudget;
-import io.quorate.proto.guard.GuardedConnection;
+import io.quorate.runtime.guard.GuardedConnection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,14 +1,14 @@
 package io.quorate.gateway.grpc;
 
-import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
+import static io.quorate.runtime.grpc.GrpcRequests.PREFIX_BYTES;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.grpc.GrpcTrailers;
-import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.vertx.NettyBuffers;
+import io.quorate.runtime.grpc.GrpcRequests;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;

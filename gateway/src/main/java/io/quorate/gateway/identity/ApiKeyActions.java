@@ -15,7 +15,7 @@ import io.quorate.internal.v1.CreateApiKeyRequest;
 import io.quorate.internal.v1.DeleteApiKeyRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;

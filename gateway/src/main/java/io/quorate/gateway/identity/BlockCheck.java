@@ -3,7 +3,7 @@ package io.quorate.gateway.identity;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.DisplayNameReader;
 import io.quorate.internal.v1.SessionRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -10,7 +10,7 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

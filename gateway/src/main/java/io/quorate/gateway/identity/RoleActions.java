@@ -17,7 +17,7 @@ import io.quorate.internal.v1.DeleteRoleRequest;
 import io.quorate.internal.v1.PutRoleRequest;
 import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;

@@ -10,8 +10,8 @@ import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.internal.v1.EndSessionsRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.SessionRecord;
-import io.quorate.proto.access.Revocations;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.access.Revocations;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 

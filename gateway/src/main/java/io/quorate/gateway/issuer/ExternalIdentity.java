@@ -2,7 +2,7 @@ package io.quorate.gateway.issuer;
 
 import io.quorate.internal.v1.IssuerRecord.Grant;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.ExternalAccess;
+import io.quorate.model.access.ExternalAccess;
 import java.util.List;
 
 /**

@@ -6,7 +6,7 @@ import io.quorate.internal.v1.ExternalSession;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.IssuerRecord.Grant;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

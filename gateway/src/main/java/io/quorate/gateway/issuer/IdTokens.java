@@ -3,7 +3,7 @@ package io.quorate.gateway.issuer;
 import io.quorate.gateway.issuer.SingleSignOn.SignedOn;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.IssuerRecord;
-import io.quorate.proto.access.SignedToken;
+import io.quorate.model.access.SignedToken;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;

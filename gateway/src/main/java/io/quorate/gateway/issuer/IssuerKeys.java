@@ -1,7 +1,7 @@
 package io.quorate.gateway.issuer;
 
-import io.quorate.proto.access.SignedToken;
-import io.quorate.proto.access.SignedToken.Algorithm;
+import io.quorate.model.access.SignedToken;
+import io.quorate.model.access.SignedToken.Algorithm;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

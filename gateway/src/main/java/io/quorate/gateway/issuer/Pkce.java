@@ -2,8 +2,8 @@ package io.quorate.gateway.issuer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.model.secret.RandomBytes;
 import io.quorate.proto.bytes.Sha256;
-import io.quorate.proto.secret.RandomBytes;
 import java.util.Base64;
 
 /** Proof Key for Code Exchange (RFC 7636), with the method S256. Thread-safe. */

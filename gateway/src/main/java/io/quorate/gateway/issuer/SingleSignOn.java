@@ -3,7 +3,7 @@ package io.quorate.gateway.issuer;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.ExternalSession;
 import io.quorate.internal.v1.IssuerRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

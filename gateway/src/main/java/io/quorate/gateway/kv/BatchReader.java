@@ -4,8 +4,8 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.json.StrictJson;
+import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.gateway.kv;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.ReadOperation;

@@ -5,7 +5,7 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.json.JsonWriter;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadOperation;

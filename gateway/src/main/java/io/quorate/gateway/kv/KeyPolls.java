@@ -5,7 +5,7 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.QueueKind;
 import io.quorate.gateway.watch.WatchHub;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadResult;

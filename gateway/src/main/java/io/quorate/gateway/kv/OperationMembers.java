@@ -3,9 +3,9 @@ package io.quorate.gateway.kv;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.json.StrictJson;
+import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
-import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Lifetime;

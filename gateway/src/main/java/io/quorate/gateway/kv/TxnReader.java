@@ -1,9 +1,9 @@
 package io.quorate.gateway.kv;
 
 import io.quorate.gateway.json.StrictJson;
+import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;

@@ -1,9 +1,9 @@
 package io.quorate.gateway.kv;
 
 import io.quorate.internal.v1.Handover;
+import io.quorate.model.routing.ShardLayout;
+import io.quorate.model.routing.TenantRoute;
 import io.quorate.proto.op.Outcome;
-import io.quorate.proto.routing.ShardLayout;
-import io.quorate.proto.routing.TenantRoute;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

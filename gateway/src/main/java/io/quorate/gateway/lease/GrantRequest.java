@@ -2,9 +2,9 @@ package io.quorate.gateway.lease;
 
 import io.quorate.gateway.json.StrictJson;
 import io.quorate.gateway.kv.Lifetimes;
+import io.quorate.model.lease.LeaseGrant;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Keys;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

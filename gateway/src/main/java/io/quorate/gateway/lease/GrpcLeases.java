@@ -4,14 +4,14 @@ import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
-import io.quorate.proto.access.Authorizer;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.access.Principal;
+import io.quorate.model.lease.LeaseGrant;
+import io.quorate.model.lease.LeaseMessages;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.PublicMethods;
-import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.rpc.LeaseMessages;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;
 import io.quorate.v1.LeaseListRequest;

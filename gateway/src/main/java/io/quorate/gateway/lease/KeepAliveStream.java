@@ -3,7 +3,7 @@ package io.quorate.gateway.lease;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.rpc.Records;
 import io.quorate.v1.LeaseKeepAliveRequest;

@@ -2,15 +2,15 @@ package io.quorate.gateway.lock;
 
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.scan.Scanner;
-import io.quorate.proto.access.Authorizer;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.access.Principal;
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
-import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.quorate.gateway.metrics;
 
 import io.quorate.internal.v1.MetricsReply;
-import io.quorate.proto.metrics.IntervalSample;
-import io.quorate.proto.metrics.MetricSource;
-import io.quorate.proto.metrics.MetricsHistory;
-import io.quorate.proto.metrics.MetricsSampler;
+import io.quorate.runtime.metrics.IntervalSample;
+import io.quorate.runtime.metrics.MetricSource;
+import io.quorate.runtime.metrics.MetricsHistory;
+import io.quorate.runtime.metrics.MetricsSampler;
 import java.util.Map;
 
 /** This gateway's own time series, and when Prometheus last scraped it. Thread-safe. */

@@ -3,7 +3,7 @@ package io.quorate.gateway.quota;
 import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.guard.GuardedConnection;
+import io.quorate.runtime.guard.GuardedConnection;
 import io.vertx.core.http.HttpServerRequest;
 
 /**

@@ -6,7 +6,7 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.metrics.ShedReason;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.http.HttpConnection;

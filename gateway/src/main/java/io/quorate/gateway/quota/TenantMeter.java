@@ -6,7 +6,7 @@ import io.quorate.internal.v1.TenantDemand;
 import io.quorate.internal.v1.TenantShare;
 import io.quorate.internal.v1.TrafficCounts;
 import io.quorate.internal.v1.TrafficDelta;
-import io.quorate.proto.metrics.LatencyCounts;
+import io.quorate.runtime.metrics.LatencyCounts;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

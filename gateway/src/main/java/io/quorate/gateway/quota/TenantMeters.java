@@ -5,7 +5,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.TenantDemand;
 import io.quorate.internal.v1.TenantShare;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.quorate.gateway.routing;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.catalog.CatalogAge;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.CatalogAge;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;

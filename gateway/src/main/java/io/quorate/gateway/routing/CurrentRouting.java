@@ -1,6 +1,6 @@
 package io.quorate.gateway.routing;
 
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.model.routing.RoutingTable;
 
 /** The newest routing table. Thread-safe. */
 public interface CurrentRouting {

@@ -1,10 +1,10 @@
 package io.quorate.gateway.routing;
 
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.XxHash64;
 import java.util.HexFormat;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.quorate.gateway.scan;
 import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.http.RawQuery;
+import io.quorate.model.scan.Folders;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.XxHash64;
-import io.quorate.proto.scan.Folders;
 import io.quorate.v1.ScanRequest;
 import java.util.Objects;
 

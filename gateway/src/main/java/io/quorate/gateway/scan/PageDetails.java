@@ -2,9 +2,9 @@ package io.quorate.gateway.scan;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.json.JsonWriter;
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
-import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.ByteBuffer;

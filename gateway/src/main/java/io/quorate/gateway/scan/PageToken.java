@@ -1,5 +1,6 @@
 package io.quorate.gateway.scan;
 
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
@@ -7,7 +8,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.scan.ScanRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SortedMap;

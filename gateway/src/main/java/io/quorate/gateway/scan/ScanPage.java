@@ -2,8 +2,8 @@ package io.quorate.gateway.scan;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.json.JsonWriter;
+import io.quorate.model.watch.Positions;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.watch.Positions;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Instant;

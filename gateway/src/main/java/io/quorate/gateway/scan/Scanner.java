@@ -1,18 +1,18 @@
 package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.model.routing.ShardLayout;
+import io.quorate.model.routing.TenantRoute;
+import io.quorate.model.scan.Folders;
+import io.quorate.model.scan.GroupCursor;
+import io.quorate.model.scan.MergedScan;
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.ShardLayout;
-import io.quorate.proto.routing.TenantRoute;
-import io.quorate.proto.scan.Folders;
-import io.quorate.proto.scan.GroupCursor;
-import io.quorate.proto.scan.MergedScan;
-import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;

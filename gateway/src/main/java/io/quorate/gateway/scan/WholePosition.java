@@ -2,11 +2,11 @@ package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.internal.v1.Handover;
+import io.quorate.model.routing.ShardLayout;
+import io.quorate.model.routing.TenantRoute;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
-import io.quorate.proto.routing.ShardLayout;
-import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import java.time.Instant;

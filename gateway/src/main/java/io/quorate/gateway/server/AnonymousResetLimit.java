@@ -9,8 +9,8 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.vertx.NettyChannels;
+import io.quorate.runtime.guard.GuardedConnection;
 import io.vertx.core.http.HttpConnection;
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,7 @@
 package io.quorate.gateway.server;
 
 import io.quorate.gateway.etcd.EtcdPort;
-import io.quorate.proto.rpc.GracefulGoAway;
+import io.quorate.runtime.grpc.GracefulGoAway;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;

@@ -2,10 +2,10 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.quota.RateLimitAdmission;
-import io.quorate.proto.guard.GuardedConnection;
-import io.quorate.proto.rpc.ConnectionKeepAlive;
-import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.vertx.NettyChannels;
+import io.quorate.runtime.grpc.ConnectionKeepAlive;
+import io.quorate.runtime.grpc.SharedFlush;
+import io.quorate.runtime.guard.GuardedConnection;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

@@ -59,7 +59,7 @@ import io.quorate.gateway.scan.ScanRoute;
 import io.quorate.gateway.watch.GrpcWatch;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchRoute;
-import io.quorate.proto.audit.RangeDeletionJournal;
+import io.quorate.model.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.Vertx;

@@ -1,7 +1,7 @@
 package io.quorate.gateway.server;
 
-import io.quorate.proto.settings.EmbeddedServer;
-import io.quorate.proto.settings.LiveConfig;
+import io.quorate.runtime.settings.EmbeddedServer;
+import io.quorate.runtime.settings.LiveConfig;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
-import io.quorate.proto.jvm.CompilerPriority;
-import io.quorate.proto.jvm.ElasticHeap;
-import io.quorate.proto.jvm.StandardStreams;
-import io.quorate.proto.settings.LiveConfig;
-import io.quorate.proto.settings.ReloadSignal;
-import io.quorate.proto.settings.SoftwareVersion;
+import io.quorate.runtime.jvm.CompilerPriority;
+import io.quorate.runtime.jvm.ElasticHeap;
+import io.quorate.runtime.jvm.StandardStreams;
+import io.quorate.runtime.settings.LiveConfig;
+import io.quorate.runtime.settings.ReloadSignal;
+import io.quorate.runtime.settings.SoftwareVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

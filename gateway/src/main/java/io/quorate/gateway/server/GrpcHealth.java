@@ -7,7 +7,7 @@ import io.quorate.internal.v1.health.HealthCheckRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.rpc.PublicServices;
+import io.quorate.runtime.grpc.PublicServices;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -2,11 +2,11 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.routing.CatalogWatcher;
-import io.quorate.proto.backup.Takeovers;
-import io.quorate.proto.link.LinkMonitor;
-import io.quorate.proto.machine.MachineProofs;
+import io.quorate.model.backup.Takeovers;
+import io.quorate.model.machine.MachineProofs;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.RejectedServers.Rejection;
+import io.quorate.runtime.link.LinkMonitor;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;

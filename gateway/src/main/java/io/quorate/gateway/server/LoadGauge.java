@@ -2,9 +2,9 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.internal.v1.GatewayLoad;
-import io.quorate.proto.guard.PortGuard;
-import io.quorate.proto.settings.LiveConfig;
-import io.quorate.proto.settings.SoftwareVersion;
+import io.quorate.runtime.guard.PortGuard;
+import io.quorate.runtime.settings.LiveConfig;
+import io.quorate.runtime.settings.SoftwareVersion;
 
 /** Reads how full this gateway is, for its metrics and its reports. Thread-safe. */
 record LoadGauge(

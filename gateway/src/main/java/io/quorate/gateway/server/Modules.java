@@ -20,7 +20,7 @@ import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.MetricsRoutes;
 import io.quorate.gateway.openapi.OpenApiRoute;
 import io.quorate.gateway.ui.UiRoutes;
-import io.quorate.proto.access.TokenVerifier;
+import io.quorate.model.access.TokenVerifier;
 import io.vertx.core.Vertx;
 import java.time.Clock;
 import java.util.List;

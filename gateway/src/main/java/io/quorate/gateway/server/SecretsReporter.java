@@ -2,12 +2,12 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.internal.v1.LoadedSecrets;
-import io.quorate.proto.machine.SecretsWatch;
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.proto.tls.ClusterCertificate;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFiles;
+import io.quorate.runtime.admission.SecretsWatch;
 import io.vertx.core.Vertx;
 import java.util.Optional;
 import java.util.concurrent.Executors;

@@ -2,9 +2,9 @@ package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.NodeSource;
-import io.quorate.proto.settings.Settings;
 import io.quorate.proto.tls.TlsFiles;
+import io.quorate.runtime.discovery.NodeSource;
+import io.quorate.runtime.settings.Settings;
 import java.util.List;
 import java.util.Optional;
 

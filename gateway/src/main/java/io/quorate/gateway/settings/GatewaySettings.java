@@ -4,7 +4,7 @@ import io.quorate.internal.v1.SettingsReport;
 import io.quorate.internal.v1.SettingsRequest;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.settings.LiveConfig;
+import io.quorate.runtime.settings.LiveConfig;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.quorate.gateway.trace;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.proto.frame.NodeTimes;
-import io.quorate.proto.metrics.LineLimiter;
+import io.quorate.runtime.metrics.LineLimiter;
 import java.util.Locale;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.quorate.gateway.upstream;
 
-import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.model.catalog.ClusterIds;
 
 /**
  * The cluster that a gateway serves: that of its first catalog, for the lifetime of the process.

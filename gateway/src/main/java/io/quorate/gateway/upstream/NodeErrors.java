@@ -3,7 +3,7 @@ package io.quorate.gateway.upstream;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GrpcTrailers;
-import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.runtime.grpc.GrpcRequests;
 
 /** Maps a node's gRPC status to an error code. */
 final class NodeErrors {

@@ -2,8 +2,8 @@ package io.quorate.gateway.upstream;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.frame.DataFrame;
-import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.runtime.grpc.GrpcRequests;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;

@@ -1,6 +1,6 @@
 package io.quorate.gateway.upstream;
 
-import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
+import static io.quorate.runtime.grpc.GrpcRequests.PREFIX_BYTES;
 
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.error.ErrorCode;
@@ -8,8 +8,8 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.grpc.Method;
-import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.vertx.NettyBuffers;
+import io.quorate.runtime.grpc.GrpcRequests;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -1,16 +1,16 @@
 package io.quorate.gateway.upstream;
 
-import io.quorate.proto.admission.MachineList;
-import io.quorate.proto.admission.PeerAdmission;
-import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.model.catalog.ClusterIds;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.grpc.ProbedClient;
-import io.quorate.proto.link.LinkMonitor;
-import io.quorate.proto.link.RelayingClient;
-import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.vertx.VertxGrpc;
+import io.quorate.runtime.admission.MachineList;
+import io.quorate.runtime.admission.PeerAdmission;
+import io.quorate.runtime.link.LinkMonitor;
+import io.quorate.runtime.link.RelayingClient;
+import io.quorate.runtime.link.Relays;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

@@ -2,10 +2,10 @@ package io.quorate.gateway.watch;
 
 import io.quorate.gateway.data.GrpcReply;
 import io.quorate.gateway.http.BufferBudget;
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.WatchMessages;
+import io.quorate.model.watch.WatchResponses;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.WatchMessages;
-import io.quorate.proto.rpc.WatchResponses;
-import io.quorate.proto.watch.Positions;
 import io.quorate.v1.WatchResponse;
 import io.quorate.v1.WatchStatus;
 import io.vertx.core.buffer.Buffer;

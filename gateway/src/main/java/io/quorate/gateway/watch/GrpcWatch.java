@@ -2,12 +2,12 @@ package io.quorate.gateway.watch;
 
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.watch.WatchMessages;
+import io.quorate.model.watch.WatchStart;
+import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.grpc.PublicMethods;
-import io.quorate.proto.rpc.WatchMessages;
-import io.quorate.proto.watch.WatchStart;
-import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import io.vertx.core.Future;

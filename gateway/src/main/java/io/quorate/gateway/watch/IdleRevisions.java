@@ -1,8 +1,8 @@
 package io.quorate.gateway.watch;
 
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.RevisionChanges;
-import io.quorate.proto.watch.WatchCursor;
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.RevisionChanges;
+import io.quorate.model.watch.WatchCursor;
 import java.util.HashMap;
 import java.util.Map;
 

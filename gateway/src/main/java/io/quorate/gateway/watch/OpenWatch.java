@@ -1,6 +1,6 @@
 package io.quorate.gateway.watch;
 
-import io.quorate.proto.watch.Positions;
+import io.quorate.model.watch.Positions;
 import io.vertx.core.Future;
 
 /** A watch that has started. On its event loop only. */

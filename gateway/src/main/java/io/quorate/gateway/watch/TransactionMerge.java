@@ -1,10 +1,10 @@
 package io.quorate.gateway.watch;
 
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.RevisionChanges;
+import io.quorate.model.watch.WatchCursor;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.RevisionChanges;
-import io.quorate.proto.watch.WatchCursor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,15 +1,15 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.model.routing.RoutingTable;
+import io.quorate.model.routing.ShardLayout;
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.WatchCursor;
+import io.quorate.model.watch.WatchStart;
+import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.ShardLayout;
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.WatchCursor;
-import io.quorate.proto.watch.WatchStart;
-import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,8 +1,8 @@
 package io.quorate.gateway.watch;
 
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.RevisionChanges;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.RevisionChanges;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

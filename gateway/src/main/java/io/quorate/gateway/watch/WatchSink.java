@@ -1,7 +1,7 @@
 package io.quorate.gateway.watch;
 
+import io.quorate.model.watch.Positions;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.watch.Positions;
 import io.vertx.core.http.HttpConnection;
 import org.jspecify.annotations.Nullable;
 

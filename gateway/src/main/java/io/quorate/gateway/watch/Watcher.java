@@ -1,14 +1,14 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.model.routing.ShardLayout;
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.WatchCursor;
+import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.ShardLayout;
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.WatchCursor;
-import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
 import java.util.Arrays;

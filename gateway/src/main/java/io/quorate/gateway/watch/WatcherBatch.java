@@ -1,8 +1,8 @@
 package io.quorate.gateway.watch;
 
+import io.quorate.model.watch.Positions;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.fair.Work;
-import io.quorate.proto.watch.Positions;
+import io.quorate.runtime.fair.Work;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.RevertScope;
-import io.quorate.proto.audit.KeyEvents;
-import io.quorate.proto.audit.PriorState;
+import io.quorate.model.audit.KeyEvents;
+import io.quorate.model.audit.PriorState;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

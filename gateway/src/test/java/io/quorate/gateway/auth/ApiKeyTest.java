@@ -3,8 +3,8 @@ package io.quorate.gateway.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.TokenBasis;
-import io.quorate.proto.access.DataRights;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.DataRights;
+import io.quorate.model.access.Principal;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

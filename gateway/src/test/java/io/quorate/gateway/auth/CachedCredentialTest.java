@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.auth.CachedCredential.AgeFrom;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.access.TokenVerifier;
+import io.quorate.model.access.Principal;
+import io.quorate.model.access.TokenVerifier;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.quorate.internal.v1.RevocationRecord;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.SlidingSession;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.TokenVerifier;
+import io.quorate.model.access.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.access.SignedToken;
-import io.quorate.proto.access.TokenVerifier;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.access.SignedToken;
+import io.quorate.model.access.TokenVerifier;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterAll;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.Cut;
+import io.quorate.model.routing.GroupRoute;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
-import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;

@@ -4,11 +4,11 @@ import static io.quorate.gateway.fake.MovedRoutes.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.MovedRoutes;
+import io.quorate.model.routing.ShardLayout;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.ShardLayout;
 import io.vertx.core.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import io.quorate.internal.v1.DeleteIssuerRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.JoinToken;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import org.junit.jupiter.api.Test;
 
 final class AppliedChangeTest {

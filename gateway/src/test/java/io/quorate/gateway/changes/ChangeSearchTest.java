@@ -3,6 +3,8 @@ package io.quorate.gateway.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.MovedRoutes;
+import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ChangeCursor;
 import io.quorate.proto.op.ChangeMark;
@@ -11,8 +13,6 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.quorate.gateway.fair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.batch.FakeLoop;
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.testreport.ReservedPort;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Clock;

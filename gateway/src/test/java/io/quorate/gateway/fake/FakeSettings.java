@@ -2,8 +2,8 @@ package io.quorate.gateway.fake;
 
 import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.settings.LiveConfig;
-import io.quorate.proto.settings.Reloadable;
+import io.quorate.runtime.settings.LiveConfig;
+import io.quorate.runtime.settings.Reloadable;
 import io.vertx.core.Vertx;
 import java.util.Map;
 

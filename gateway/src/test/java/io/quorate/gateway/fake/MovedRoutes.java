@@ -5,10 +5,10 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.LostShards;
-import io.quorate.proto.catalog.MoveWorks;
-import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.TenantRoute;
+import io.quorate.model.catalog.LostShards;
+import io.quorate.model.catalog.MoveWorks;
+import io.quorate.model.routing.RoutingTable;
+import io.quorate.model.routing.TenantRoute;
 import java.util.List;
 
 /** The routes of a tenant with two shards, which start in g1. The cluster has g1 to g3. */

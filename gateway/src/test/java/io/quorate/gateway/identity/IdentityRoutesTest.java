@@ -20,7 +20,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.Method;

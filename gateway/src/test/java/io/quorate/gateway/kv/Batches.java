@@ -3,7 +3,7 @@ package io.quorate.gateway.kv;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.BufferBudget;
-import io.quorate.proto.kv.KeyOperation;
+import io.quorate.model.kv.KeyOperation;
 import io.vertx.core.Future;
 import java.util.List;
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.quorate.model.lease.LeaseGrant;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Limits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;

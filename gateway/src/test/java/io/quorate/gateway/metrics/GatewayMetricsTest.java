@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.quorate.proto.access.TokenVerifier;
-import io.quorate.proto.settings.SoftwareVersion;
+import io.quorate.model.access.TokenVerifier;
+import io.quorate.runtime.settings.SoftwareVersion;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.quorate.gateway.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.TenantDirectory;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.XxHash64;
-import io.quorate.proto.scan.ScanRange;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.quorate.gateway.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.scan.ScanRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.proto.scan.ScanRange;
+import io.quorate.model.scan.ScanRange;
 import java.util.Map;
 
 /** Starts and resumes scans as the HTTP route does, for tests that have no route. */

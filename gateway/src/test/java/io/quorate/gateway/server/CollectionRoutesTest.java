@@ -9,7 +9,7 @@ import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
 import io.quorate.internal.v1.AuditEvent;
-import io.quorate.proto.audit.KeyEvents;
+import io.quorate.model.audit.KeyEvents;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.json.JsonArray;

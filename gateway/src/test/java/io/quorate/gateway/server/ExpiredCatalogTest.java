@@ -6,7 +6,7 @@ import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeCluster;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
 import io.quorate.testreport.ReservedPort;
 import io.quorate.testreport.SlowTest;

@@ -3,7 +3,7 @@ package io.quorate.gateway.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.auth.AuthConfig;
-import io.quorate.proto.settings.Setting;
+import io.quorate.runtime.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

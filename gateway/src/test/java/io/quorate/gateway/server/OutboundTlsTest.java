@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.RawHttp;
-import io.quorate.proto.settings.LiveConfig;
+import io.quorate.runtime.settings.LiveConfig;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;

@@ -10,12 +10,12 @@ import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.SelectedKeys;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
+import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Modification;
-import io.quorate.proto.watch.WatchedKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeGroup;
 import io.quorate.gateway.fake.FakeNode;
 import io.quorate.gateway.fake.RawHttp;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.storage.node;
 
-import io.quorate.proto.settings.EmbeddedServer;
+import io.quorate.runtime.settings.EmbeddedServer;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import java.nio.file.Path;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.quorate.storage.node;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.background.erase.Eraser;

@@ -1,7 +1,7 @@
 package io.quorate.storage.node;
 
 import io.quorate.proto.config.ConfigException;
-import io.quorate.proto.settings.Settings;
+import io.quorate.runtime.settings.Settings;
 import io.quorate.storage.cluster.founding.FoundingOverride;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import io.quorate.storage.platform.identity.DataDirectory;

@@ -1,9 +1,9 @@
 package io.quorate.storage.node;
 
-import io.quorate.proto.discovery.DiscoverCommand;
-import io.quorate.proto.discovery.DiscoveryReport;
-import io.quorate.proto.discovery.FixedAddress;
-import io.quorate.proto.discovery.NodeSource;
+import io.quorate.runtime.discovery.DiscoverCommand;
+import io.quorate.runtime.discovery.DiscoveryReport;
+import io.quorate.runtime.discovery.FixedAddress;
+import io.quorate.runtime.discovery.NodeSource;
 import io.quorate.storage.platform.config.NodeAccess;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import io.vertx.core.Vertx;

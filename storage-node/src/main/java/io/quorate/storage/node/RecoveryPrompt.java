@@ -1,6 +1,6 @@
 package io.quorate.storage.node;
 
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.storage.data.raft.jraft.LogEnd;
 import io.quorate.storage.data.raft.log.SharedLog;
 import io.quorate.storage.data.raft.log.legacy.RocksDbImport;

@@ -2,10 +2,10 @@ package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.job.Claims;
-import io.quorate.proto.job.Use;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.job.Claims;
+import io.quorate.model.job.Use;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.background.scrub.LogScrub;

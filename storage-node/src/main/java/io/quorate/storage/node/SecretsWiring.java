@@ -1,9 +1,9 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.LoadedSecrets;
-import io.quorate.proto.admission.PeerAdmission;
-import io.quorate.proto.machine.SecretsWatch;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.runtime.admission.PeerAdmission;
+import io.quorate.runtime.admission.SecretsWatch;
 import io.quorate.storage.platform.config.NodeConfig;
 import java.util.concurrent.atomic.AtomicReference;
 

@@ -1,10 +1,10 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.ShareRequest;
-import io.quorate.proto.catalog.TenantDirectory;
-import io.quorate.proto.jvm.StandardStreams;
-import io.quorate.proto.metrics.MetricsSampler;
-import io.quorate.proto.metrics.ProcessMeters;
+import io.quorate.model.catalog.TenantDirectory;
+import io.quorate.runtime.jvm.StandardStreams;
+import io.quorate.runtime.metrics.MetricsSampler;
+import io.quorate.runtime.metrics.ProcessMeters;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.Impairments;
 import io.quorate.storage.cluster.health.NodeFindings;

@@ -2,12 +2,12 @@ package io.quorate.storage.node;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.jvm.CompilerPriority;
-import io.quorate.proto.jvm.ElasticHeap;
-import io.quorate.proto.jvm.StandardStreams;
-import io.quorate.proto.settings.LiveConfig;
-import io.quorate.proto.settings.ReloadSignal;
-import io.quorate.proto.settings.SoftwareVersion;
+import io.quorate.runtime.jvm.CompilerPriority;
+import io.quorate.runtime.jvm.ElasticHeap;
+import io.quorate.runtime.jvm.StandardStreams;
+import io.quorate.runtime.settings.LiveConfig;
+import io.quorate.runtime.settings.ReloadSignal;
+import io.quorate.runtime.settings.SoftwareVersion;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.NodeConfigFile;

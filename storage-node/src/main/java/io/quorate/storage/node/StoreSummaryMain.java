@@ -1,10 +1,10 @@
 package io.quorate.storage.node;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
+import io.quorate.model.backup.StoreSummary;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.backup.StoreSummary;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.archive.ChangeArchive;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.ProbedAddress;
+import io.quorate.runtime.discovery.ProbedAddress;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.background.backup.replay.PointInTime;

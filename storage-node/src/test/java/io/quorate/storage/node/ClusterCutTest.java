@@ -7,7 +7,7 @@ import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.TakeCutRequest;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

@@ -14,7 +14,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;

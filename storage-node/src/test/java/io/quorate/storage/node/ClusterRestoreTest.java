@@ -14,7 +14,7 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;

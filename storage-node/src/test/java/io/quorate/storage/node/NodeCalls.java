@@ -1,6 +1,6 @@
 package io.quorate.storage.node;
 
-import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.model.catalog.ClusterIds;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.tls.LiveCredentials;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
-import io.quorate.proto.routing.RoutingTable;
 import io.quorate.storage.Await;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;

@@ -9,7 +9,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
 import io.quorate.storage.background.scrub.LogScrub;

@@ -1,7 +1,7 @@
 package io.quorate.storage.node;
 
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupStore;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupStore;

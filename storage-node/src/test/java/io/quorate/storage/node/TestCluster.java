@@ -5,7 +5,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.WatchCatalogRequest;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;

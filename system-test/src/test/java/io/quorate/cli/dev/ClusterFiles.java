@@ -1,6 +1,6 @@
 package io.quorate.cli.dev;
 
-import io.quorate.proto.secret.Passwords;
+import io.quorate.model.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

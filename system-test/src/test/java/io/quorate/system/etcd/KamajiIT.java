@@ -11,7 +11,7 @@ import io.quorate.etcd.v3.RolesResponse;
 import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;

@@ -21,7 +21,7 @@ import io.quorate.etcd.v3.RequestOp;
 import io.quorate.etcd.v3.TxnCompare;
 import io.quorate.etcd.v3.TxnRequest;
 import io.quorate.etcd.v3.TxnResponse;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.BackgroundCommand;
 import io.quorate.system.harness.Cli;

@@ -11,7 +11,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.RestartNodes;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.system.fault.UpgradeRound.Load;
 import io.quorate.system.fault.transaction.BankCopies;
 import io.quorate.system.fault.transaction.TransactionCalls;

@@ -17,7 +17,7 @@ import io.quorate.client.WatchRequest;
 import io.quorate.client.admin.MemberRequests.AddMember;
 import io.quorate.client.admin.MoveRequests.ShardRange;
 import io.quorate.client.admin.TenantUsage;
-import io.quorate.proto.watch.Positions;
+import io.quorate.model.watch.Positions;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;

@@ -11,7 +11,7 @@ import io.quorate.client.admin.RevertPreview;
 import io.quorate.client.admin.RevertRequests.GetRevert;
 import io.quorate.client.admin.RevertRequests.PreviewRevert;
 import io.quorate.client.admin.RevertRequests.StartRevert;
-import io.quorate.proto.watch.Positions;
+import io.quorate.model.watch.Positions;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.model.catalog.MoveWorks;
 import io.quorate.proto.key.Shards;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.move.Twin.Call;

@@ -2,7 +2,7 @@ package io.quorate.system.simulation;
 
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.kv.Batches;
-import io.quorate.proto.kv.KeyOperation;
+import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;

@@ -1,6 +1,6 @@
 package io.quorate.system.simulation;
 
-import io.quorate.proto.kv.KeyOperation;
+import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Lifetime;

@@ -4,9 +4,9 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.scan.ResumedScans;
 import io.quorate.gateway.scan.Scanner;
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.scan.ScanRange;
 import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.simulation.ReferenceState.Row;
 import java.util.ArrayList;

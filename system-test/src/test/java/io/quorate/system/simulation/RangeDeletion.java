@@ -1,8 +1,8 @@
 package io.quorate.system.simulation;
 
 import io.quorate.gateway.batch.WriteOrigin;
+import io.quorate.model.scan.ScanRange;
 import io.quorate.proto.op.Outcome;
-import io.quorate.proto.scan.ScanRange;
 import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.workload.history.Action;
 import io.quorate.system.workload.history.Result;

@@ -4,7 +4,7 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.WriteOrigin;
-import io.quorate.proto.kv.KeyOperation;
+import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;

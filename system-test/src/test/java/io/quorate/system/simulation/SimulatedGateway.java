@@ -13,7 +13,7 @@ import io.quorate.gateway.routing.CurrentRouting;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.watch.WatchHub;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.model.routing.RoutingTable;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;

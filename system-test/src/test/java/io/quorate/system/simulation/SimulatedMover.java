@@ -10,7 +10,7 @@ import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.cluster.rpc.GrpcFailure;

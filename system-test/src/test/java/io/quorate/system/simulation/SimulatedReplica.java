@@ -4,7 +4,7 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.group.Admission;
 import io.quorate.storage.data.group.Expirer;

@@ -4,9 +4,9 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.watch.WatchPage;
 import io.quorate.gateway.watch.WatchSink;
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.RevisionChanges;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.RevisionChanges;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,13 +2,13 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
+import io.quorate.model.watch.Positions;
+import io.quorate.model.watch.RevisionChanges;
+import io.quorate.model.watch.WatchStart;
+import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ChangeFilter;
-import io.quorate.proto.watch.Positions;
-import io.quorate.proto.watch.RevisionChanges;
-import io.quorate.proto.watch.WatchStart;
-import io.quorate.proto.watch.WatchedKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

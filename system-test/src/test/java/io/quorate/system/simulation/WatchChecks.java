@@ -1,8 +1,8 @@
 package io.quorate.system.simulation;
 
+import io.quorate.model.watch.RevisionChanges;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.simulation.ReferenceState.Row;
 import java.util.ArrayList;

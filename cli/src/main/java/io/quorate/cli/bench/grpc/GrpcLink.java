@@ -1,6 +1,6 @@
 package io.quorate.cli.bench.grpc;
 
-import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
+import static io.quorate.runtime.grpc.GrpcRequests.PREFIX_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

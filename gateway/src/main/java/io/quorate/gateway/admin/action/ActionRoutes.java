@@ -18,7 +18,7 @@ import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.admin.AdminAction;
 import io.quorate.proto.admin.AdminAction.Location;
 import io.quorate.proto.admin.ApiJson;

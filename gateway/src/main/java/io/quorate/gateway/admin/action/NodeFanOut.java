@@ -2,7 +2,7 @@ package io.quorate.gateway.admin.action;
 
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

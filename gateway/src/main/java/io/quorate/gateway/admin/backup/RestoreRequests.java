@@ -3,8 +3,8 @@ package io.quorate.gateway.admin.backup;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.model.access.Principal;
+import io.quorate.model.backup.RestoreChecks;
 import java.util.List;
 
 /** Builds the catalog's requests for restores. A plan sends the same requests as dry runs. Pure. */

@@ -6,7 +6,7 @@ import io.quorate.client.admin.BackupStatus;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SurveyBackupsRequest;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;

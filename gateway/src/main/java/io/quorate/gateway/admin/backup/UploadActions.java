@@ -17,10 +17,10 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.BeginTransferRequest;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TransferRequest;
+import io.quorate.model.backup.UploadIds;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.admin.BackupEnvelope;
-import io.quorate.proto.backup.UploadIds;
-import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 

@@ -15,9 +15,9 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.job.Job;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.job.Job;
 import io.vertx.core.Future;
 import java.util.List;
 

@@ -7,7 +7,7 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.TakeoverChange;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.vertx.core.Future;
 
 /** The action on a cluster that a rebuild has replaced. One per event loop. */

@@ -2,8 +2,8 @@ package io.quorate.gateway.admin.health;
 
 import io.quorate.client.admin.Finding;
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.proto.health.ClusterObservation;
-import io.quorate.proto.health.ClusterObservation.NodeAnswer.Answered;
+import io.quorate.model.health.ClusterObservation;
+import io.quorate.model.health.ClusterObservation.NodeAnswer.Answered;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

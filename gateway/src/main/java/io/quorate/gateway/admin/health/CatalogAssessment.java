@@ -2,7 +2,7 @@ package io.quorate.gateway.admin.health;
 
 import io.quorate.client.admin.Finding;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.CatalogAge;
+import io.quorate.model.catalog.CatalogAge;
 import java.util.Optional;
 
 /** The finding about the age of this gateway's catalog. Nodes report their own. */

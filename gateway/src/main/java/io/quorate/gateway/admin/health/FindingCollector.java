@@ -1,7 +1,7 @@
 package io.quorate.gateway.admin.health;
 
 import io.quorate.client.admin.Finding;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

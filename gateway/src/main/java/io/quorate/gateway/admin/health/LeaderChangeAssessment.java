@@ -5,7 +5,7 @@ import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.LeaderChangeInfo;
 import io.quorate.internal.v1.LeaderChangeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
-import io.quorate.proto.health.FrequentElections;
+import io.quorate.model.health.FrequentElections;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.quorate.gateway.admin.health;
 import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.placement.ZonePreference;
+import io.quorate.model.placement.ZonePreference;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.quorate.gateway.admin.health;
 
 import io.quorate.client.admin.Finding;
 import io.quorate.internal.v1.NodeStatus;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.health.ClusterObservation;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.health.ClusterObservation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

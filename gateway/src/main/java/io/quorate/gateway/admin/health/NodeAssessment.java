@@ -5,12 +5,11 @@ import io.quorate.client.admin.NodeInfo;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
-import io.quorate.proto.admission.MachineList;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.health.ClusterObservation;
-import io.quorate.proto.health.GroupMembers;
-import io.quorate.proto.health.LowDisk;
-import io.quorate.proto.job.MembershipJob;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.health.ClusterObservation;
+import io.quorate.model.health.GroupMembers;
+import io.quorate.model.health.LowDisk;
+import io.quorate.model.job.MembershipJob;
 import io.quorate.proto.time.Timestamps;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -103,7 +102,7 @@ final class NodeAssessment {
 
   private static Finding silence(NodeRecord record, ClusterObservation observation) {
     String nodeId = record.getNodeId();
-    if (MachineList.isCutOff(nodeId, observation.catalog())) {
+    if (Memberships.isCutOff(nodeId, observation.catalog())) {
       return new Finding(
           FindingCollector.ERROR,
           "machine_removed",

@@ -5,7 +5,7 @@ import io.quorate.client.admin.GroupInfo;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.model.catalog.EtcdTenants;
 import io.quorate.proto.op.RevisionLimits;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,7 @@ import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.client.admin.NodeInfo;
-import io.quorate.proto.health.GroupMembers;
+import io.quorate.model.health.GroupMembers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.quorate.gateway.admin.metrics;
 
 import io.quorate.client.admin.MetricsInfo;
 import io.quorate.internal.v1.MetricsReply;
-import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.time.TimeSpan;
+import io.quorate.runtime.metrics.MetricsHistory;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;

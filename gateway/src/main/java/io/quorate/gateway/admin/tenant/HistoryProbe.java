@@ -8,7 +8,7 @@ import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
 import io.quorate.internal.v1.TenantWork;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package io.quorate.gateway.admin.tenant;
 
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CaBinding;
 import io.quorate.internal.v1.SharedCaRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.ListDiff;
+import io.quorate.model.sharing.ListDiff;
 import io.quorate.proto.tls.ClientCa;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;

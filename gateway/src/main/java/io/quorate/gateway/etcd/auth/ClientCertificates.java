@@ -8,7 +8,7 @@ import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.internal.v1.CaBinding;
 import io.quorate.internal.v1.SharedCaRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.SharedCas;
+import io.quorate.model.catalog.SharedCas;
 import io.quorate.proto.tls.ClientCa;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.grpc.common.GrpcStatus;

@@ -3,8 +3,8 @@ package io.quorate.gateway.etcd.auth;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.catalog.SharedCas;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.SharedCas;
 import java.util.List;
 import java.util.Optional;
 

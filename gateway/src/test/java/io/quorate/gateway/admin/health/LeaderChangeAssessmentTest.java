@@ -6,7 +6,7 @@ import io.quorate.client.admin.Health;
 import io.quorate.client.admin.LeaderChangeInfo;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.LeaderChangeStatus;
-import io.quorate.proto.health.ClusterObservation;
+import io.quorate.model.health.ClusterObservation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;

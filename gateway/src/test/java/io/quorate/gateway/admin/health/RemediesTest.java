@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.admin.Finding;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

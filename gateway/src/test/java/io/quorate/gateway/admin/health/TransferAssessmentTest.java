@@ -9,7 +9,7 @@ import io.quorate.internal.v1.CopyProgress;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.health.ClusterObservation;
+import io.quorate.model.health.ClusterObservation;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

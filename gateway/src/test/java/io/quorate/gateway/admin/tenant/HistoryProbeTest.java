@@ -7,7 +7,7 @@ import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.Optional;

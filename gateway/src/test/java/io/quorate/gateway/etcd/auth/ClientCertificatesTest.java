@@ -10,7 +10,7 @@ import io.quorate.internal.v1.CaBinding;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SharedCaRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * What a frame's operations have cost, in units of {@link io.quorate.proto.fair.Work}.
+ * What a frame's operations have cost, in units of {@code runtime.fair.Work}.
  *
  * @param isShared whether several tenants are using the group
  * @param work for each operation; 0 for one that did not run. The array is not copied.

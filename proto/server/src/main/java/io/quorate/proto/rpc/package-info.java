@@ -1,5 +1,5 @@
-/**
- * The servers' side of gRPC: the internal methods, and the handling of public requests that
- * gateways and storage nodes share.
- */
+/** The gRPC methods between servers, and the conversion of records to messages. */
+@NullMarked
 package io.quorate.proto.rpc;
+
+import org.jspecify.annotations.NullMarked;

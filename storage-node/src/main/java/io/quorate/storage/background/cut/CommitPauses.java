@@ -1,7 +1,7 @@
 package io.quorate.storage.background.cut;
 
 import io.quorate.internal.v1.ObserveRequest;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.LockQueue;

@@ -5,7 +5,7 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.cluster.catalog.CatalogFeed;

@@ -1,7 +1,7 @@
 package io.quorate.storage.background.scrub;
 
 import io.quorate.internal.v1.ScrubRequest;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.client.PeerCalls;

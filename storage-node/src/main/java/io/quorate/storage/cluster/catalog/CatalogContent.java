@@ -2,12 +2,12 @@ package io.quorate.storage.cluster.catalog;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogList;
+import io.quorate.model.catalog.TenantDirectory;
+import io.quorate.model.sharing.SharedMap;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.MalformedException;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.CatalogList;
-import io.quorate.proto.catalog.SharedMap;
-import io.quorate.proto.catalog.TenantDirectory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.quorate.storage.cluster.catalog;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.CatalogAge;
-import io.quorate.proto.catalog.CatalogOrder;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.CatalogAge;
+import io.quorate.model.catalog.CatalogOrder;
+import io.quorate.model.catalog.TenantDirectory;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.routing.RoutingTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.storage.cluster.catalog;
 
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Guard;
 import io.quorate.storage.data.command.Command.Mutation;

@@ -2,11 +2,11 @@ package io.quorate.storage.cluster.catalog;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.access.TokenClaims;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.SigningPeriods;
-import io.quorate.proto.clock.ClusterTime;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.access.TokenClaims;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.SigningPeriods;
+import io.quorate.model.secret.MasterKeys;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Guard;
 import io.quorate.storage.data.command.Command.Mutation;

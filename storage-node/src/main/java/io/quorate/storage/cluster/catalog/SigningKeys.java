@@ -2,8 +2,8 @@ package io.quorate.storage.cluster.catalog;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.secret.MasterKeys;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;

@@ -2,8 +2,8 @@ package io.quorate.storage.cluster.client;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
-import io.quorate.proto.catalog.CatalogDeltas;
-import io.quorate.proto.catalog.SourceRotation;
+import io.quorate.model.catalog.CatalogDeltas;
+import io.quorate.model.catalog.SourceRotation;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.time.OnDemandTimer;

@@ -2,7 +2,7 @@ package io.quorate.storage.cluster.client;
 
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.ProbedAddress;
+import io.quorate.runtime.discovery.ProbedAddress;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package io.quorate.storage.cluster.client;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.grpc.Method;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.storage.cluster.client;
 
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;

@@ -2,8 +2,8 @@ package io.quorate.storage.cluster.client;
 
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.config.HostPort;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.config.NodeConfig;

@@ -1,10 +1,10 @@
 package io.quorate.storage.cluster.client;
 
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.Discovery;
-import io.quorate.proto.discovery.NodeSource;
-import io.quorate.proto.discovery.ProbedAddress;
-import io.quorate.proto.discovery.SourceAnswer;
+import io.quorate.runtime.discovery.Discovery;
+import io.quorate.runtime.discovery.NodeSource;
+import io.quorate.runtime.discovery.ProbedAddress;
+import io.quorate.runtime.discovery.SourceAnswer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

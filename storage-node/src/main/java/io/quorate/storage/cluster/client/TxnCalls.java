@@ -2,7 +2,7 @@ package io.quorate.storage.cluster.client;
 
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.data.commit.PrepareBatches;

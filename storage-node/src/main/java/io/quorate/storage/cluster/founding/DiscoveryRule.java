@@ -2,8 +2,8 @@ package io.quorate.storage.cluster.founding;
 
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
+import io.quorate.model.health.ClusterObservation.NodeAnswer;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.quorate.storage.cluster.client.DiscoveredNodes;
 import io.quorate.storage.cluster.founding.FoundingRule.Decision;
 import io.quorate.storage.cluster.founding.FoundingRule.Found;

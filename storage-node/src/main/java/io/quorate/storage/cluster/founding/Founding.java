@@ -2,8 +2,8 @@ package io.quorate.storage.cluster.founding;
 
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
-import io.quorate.proto.health.ClusterObservation.NodeAnswer;
-import io.quorate.proto.health.StatusPoll;
+import io.quorate.model.health.ClusterObservation.NodeAnswer;
+import io.quorate.model.health.StatusPoll;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.cluster.client.DiscoveredNodes;

@@ -1,7 +1,7 @@
 package io.quorate.storage.cluster.health;
 
 import io.quorate.internal.v1.Finding;
-import io.quorate.proto.health.LastingImpairment;
+import io.quorate.model.health.LastingImpairment;
 import io.quorate.storage.data.raft.Impairment;
 import io.quorate.storage.data.raft.Impairment.Resource;
 import io.quorate.storage.data.raft.RaftReplica;

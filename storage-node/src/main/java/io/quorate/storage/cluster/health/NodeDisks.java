@@ -1,7 +1,7 @@
 package io.quorate.storage.cluster.health;
 
 import io.quorate.internal.v1.Finding;
-import io.quorate.proto.health.LowDisk;
+import io.quorate.model.health.LowDisk;
 import io.quorate.storage.data.group.DeletionSpace;
 import io.quorate.storage.platform.finding.Findings;
 import java.nio.file.Path;

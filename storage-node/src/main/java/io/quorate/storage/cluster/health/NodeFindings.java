@@ -2,8 +2,8 @@ package io.quorate.storage.cluster.health;
 
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeStatus;
-import io.quorate.proto.catalog.CatalogAge;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.CatalogAge;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.finding.Findings;

@@ -7,7 +7,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.storage.cluster.health;
 
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
-import io.quorate.proto.clock.ClockPoll;
+import io.quorate.runtime.clock.ClockPoll;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

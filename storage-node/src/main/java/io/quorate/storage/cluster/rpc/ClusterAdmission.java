@@ -1,6 +1,6 @@
 package io.quorate.storage.cluster.rpc;
 
-import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.model.catalog.ClusterIds;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

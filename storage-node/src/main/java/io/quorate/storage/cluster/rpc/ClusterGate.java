@@ -1,10 +1,10 @@
 package io.quorate.storage.cluster.rpc;
 
-import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.model.catalog.ClusterIds;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.link.Relays;
-import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.runtime.grpc.GrpcRequests;
+import io.quorate.runtime.link.Relays;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.quorate.proto.metrics.LatencyCounts;
+import io.quorate.runtime.metrics.LatencyCounts;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -2,11 +2,11 @@ package io.quorate.storage.cluster.rpc;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.placement.Placement;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.placement.Placement;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 

@@ -1,9 +1,9 @@
 package io.quorate.storage.cluster.rpc;
 
-import io.quorate.proto.admission.PeerAdmission;
-import io.quorate.proto.admission.Verdict;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.runtime.admission.PeerAdmission;
+import io.quorate.runtime.admission.Verdict;
+import io.quorate.runtime.grpc.GrpcRequests;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 

@@ -1,7 +1,7 @@
 package io.quorate.storage.cluster.rpc;
 
 import io.netty.handler.codec.http2.Http2Error;
-import io.quorate.proto.link.Relays;
+import io.quorate.runtime.link.Relays;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;

@@ -2,10 +2,10 @@ package io.quorate.storage.cluster.rpc;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.ConnectionProbe;
-import io.quorate.proto.guard.GuardedConnection;
-import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.tls.ClusterCertificate;
 import io.quorate.proto.vertx.VertxGrpc;
+import io.quorate.runtime.grpc.GrpcRequests;
+import io.quorate.runtime.guard.GuardedConnection;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;

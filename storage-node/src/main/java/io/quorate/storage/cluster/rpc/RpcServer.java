@@ -1,13 +1,13 @@
 package io.quorate.storage.cluster.rpc;
 
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.quorate.proto.admission.PeerAdmission;
-import io.quorate.proto.guard.PortGuard;
-import io.quorate.proto.link.LinkMonitor;
-import io.quorate.proto.rpc.ConnectionKeepAlive;
-import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.vertx.NettyChannels;
+import io.quorate.runtime.admission.PeerAdmission;
+import io.quorate.runtime.grpc.ConnectionKeepAlive;
+import io.quorate.runtime.grpc.SharedFlush;
+import io.quorate.runtime.guard.PortGuard;
+import io.quorate.runtime.link.LinkMonitor;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.DeploymentOptions;

@@ -1,6 +1,6 @@
 package io.quorate.storage.cluster.rpc;
 
-import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
+import static io.quorate.runtime.grpc.GrpcRequests.PREFIX_BYTES;
 
 import io.quorate.proto.vertx.ForwardingRequest;
 import io.vertx.core.Handler;

@@ -7,10 +7,10 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MachineChange;
 import io.quorate.internal.v1.MembersPlanRequest;
 import io.quorate.internal.v1.ObservedCluster;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.job.MembershipJob;
+import io.quorate.model.plan.MembershipPlanner;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.job.MembershipJob;
-import io.quorate.proto.plan.MembershipPlanner;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.quorate.storage.control.autopilot;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ObservedCluster;
-import io.quorate.proto.job.Claims;
-import io.quorate.proto.job.Use;
+import io.quorate.model.job.Claims;
+import io.quorate.model.job.Use;
 import io.quorate.storage.control.autopilot.ReplicaLayout.Host;
 import io.quorate.storage.control.autopilot.ReplicaLayout.PlacedGroup;
 import java.util.List;

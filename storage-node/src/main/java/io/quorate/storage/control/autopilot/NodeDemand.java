@@ -2,7 +2,7 @@ package io.quorate.storage.control.autopilot;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ObservedCluster;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.storage.control.autopilot.ReplicaLayout.Host;
 import io.quorate.storage.control.autopilot.ReplicaLayout.PlacedGroup;
 import java.util.List;

@@ -5,8 +5,8 @@ import static io.quorate.storage.control.autopilot.Autopilot.waiting;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.job.MembershipJob;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.job.MembershipJob;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.control.autopilot.Autopilot.Verdict;
 import io.quorate.storage.control.autopilot.ReplicaLayout.Host;

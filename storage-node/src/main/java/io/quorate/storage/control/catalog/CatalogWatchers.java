@@ -2,7 +2,7 @@ package io.quorate.storage.control.catalog;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
-import io.quorate.proto.catalog.CatalogDeltas;
+import io.quorate.model.catalog.CatalogDeltas;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;

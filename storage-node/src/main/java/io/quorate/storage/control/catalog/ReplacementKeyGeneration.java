@@ -5,7 +5,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.SecretsEvent;
 import io.quorate.internal.v1.SecretsStage;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.storage.cluster.catalog.SigningKeys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

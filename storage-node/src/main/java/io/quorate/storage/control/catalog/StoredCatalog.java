@@ -1,7 +1,7 @@
 package io.quorate.storage.control.catalog;
 
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.cluster.catalog.CatalogContent;
 import io.quorate.storage.cluster.catalog.CatalogRecord;

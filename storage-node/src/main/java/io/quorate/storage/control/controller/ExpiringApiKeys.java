@@ -2,7 +2,7 @@ package io.quorate.storage.control.controller;
 
 import io.quorate.client.admin.ApiKeyLabel;
 import io.quorate.internal.v1.ApiKeyRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.time.Timestamps;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
 import java.util.HashMap;

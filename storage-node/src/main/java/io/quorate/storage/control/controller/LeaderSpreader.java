@@ -1,11 +1,11 @@
 package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.job.MembershipJob;
-import io.quorate.proto.placement.LeaderBalance;
-import io.quorate.proto.placement.Placement;
-import io.quorate.proto.placement.ZonePreference;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.job.MembershipJob;
+import io.quorate.model.placement.LeaderBalance;
+import io.quorate.model.placement.Placement;
+import io.quorate.model.placement.ZonePreference;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.raft.LeaderChange.Cause;
 import io.quorate.storage.data.raft.RaftReplica;

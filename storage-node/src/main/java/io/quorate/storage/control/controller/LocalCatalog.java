@@ -1,9 +1,9 @@
 package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.CatalogAge;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.CatalogAge;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.cluster.catalog.CatalogContent;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.control.catalog.StoredCatalog;

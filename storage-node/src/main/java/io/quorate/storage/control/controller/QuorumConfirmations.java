@@ -1,6 +1,6 @@
 package io.quorate.storage.control.controller;
 
-import io.quorate.proto.catalog.CatalogAge;
+import io.quorate.model.catalog.CatalogAge;
 import io.quorate.storage.data.raft.RaftReplica;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.control.job.membership.MembershipSteps;

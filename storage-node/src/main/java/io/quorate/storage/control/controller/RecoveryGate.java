@@ -2,7 +2,7 @@ package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupChange;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.control.job.membership.MembershipSteps;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.raft.RaftReplica;

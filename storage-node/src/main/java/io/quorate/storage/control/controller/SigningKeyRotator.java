@@ -2,9 +2,9 @@ package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
-import io.quorate.proto.clock.ClusterTime;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.SealedException;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.SealedException;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.cluster.catalog.CatalogContent;
 import io.quorate.storage.cluster.catalog.SigningKeyPlan;
 import io.quorate.storage.control.catalog.CatalogService;

@@ -6,10 +6,10 @@ import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.PurgeTenantRequest;
 import io.quorate.internal.v1.RemovedTenant;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.clock.ClusterTime;
-import io.quorate.proto.job.Claim;
-import io.quorate.proto.job.Claims;
-import io.quorate.proto.job.Use;
+import io.quorate.model.job.Claim;
+import io.quorate.model.job.Claims;
+import io.quorate.model.job.Use;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.cluster.health.NodeStates;
 import java.util.Optional;
 

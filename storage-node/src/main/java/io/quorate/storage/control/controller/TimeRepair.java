@@ -1,7 +1,7 @@
 package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.control.admin.FutureTimes;
 import io.quorate.storage.control.catalog.StoredCatalog;
 import io.quorate.storage.data.group.Group;

@@ -1,6 +1,6 @@
 package io.quorate.storage.control.controller;
 
-import io.quorate.proto.placement.ZonePreference;
+import io.quorate.model.placement.ZonePreference;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.Member;
 import java.util.HashMap;

@@ -18,10 +18,10 @@
  * <h2>Where new code goes</h2>
  *
  * <ul>
- *   <li>A <b>balancing or placement rule</b> is a pure function in {@code proto.placement}: {@code
+ *   <li>A <b>balancing or placement rule</b> is a pure function in {@code model.placement}: {@code
  *       LeaderBalance} for leaders, and {@code Placement} for replicas and shards.
  *   <li>An <b>operator's command</b> that must be broken down into steps, such as draining a node,
- *       gets a planner in {@code proto.plan}, which the gateway calls.
+ *       gets a planner in {@code model.plan}, which the gateway calls.
  *   <li>A <b>long task</b> is a {@code JobKind}.
  * </ul>
  *

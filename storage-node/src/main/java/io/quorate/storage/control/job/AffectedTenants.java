@@ -4,7 +4,7 @@ import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;

@@ -4,8 +4,8 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.job.Job;
+import io.quorate.model.access.Principal;
+import io.quorate.model.job.Job;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.Optional;
 

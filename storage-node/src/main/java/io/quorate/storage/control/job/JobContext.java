@@ -2,9 +2,9 @@ package io.quorate.storage.control.job;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ObservedCluster;
-import io.quorate.proto.job.Claim;
-import io.quorate.proto.job.Conflicts;
-import io.quorate.proto.job.Use;
+import io.quorate.model.job.Claim;
+import io.quorate.model.job.Conflicts;
+import io.quorate.model.job.Use;
 import io.quorate.storage.cluster.health.NodeStates;
 import java.util.Set;
 import java.util.function.BooleanSupplier;

@@ -4,7 +4,7 @@ import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.job.Job;
+import io.quorate.model.job.Job;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
 import io.quorate.storage.platform.clock.MonotonicClock;

@@ -4,7 +4,7 @@
  * <p>Each kind of job is a {@code JobKind} in a package of its own below this one. {@code Jobs}
  * stores and ends jobs. At the leader of {@code meta}, {@code JobRunner} advances them and enforces
  * their deadlines. A kind whose work is done by the leaders of groups also has a {@code
- * step.StepRunner}. The package {@code io.quorate.proto.job} describes jobs, and has the table of
+ * step.StepRunner}. The package {@code io.quorate.model.job} describes jobs, and has the table of
  * which exclude or wait for which.
  */
 package io.quorate.storage.control.job;

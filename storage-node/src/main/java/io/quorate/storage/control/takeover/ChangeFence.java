@@ -3,7 +3,7 @@ package io.quorate.storage.control.takeover;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.MachineRequest.Action;
-import io.quorate.proto.backup.Takeovers;
+import io.quorate.model.backup.Takeovers;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;

@@ -1,7 +1,7 @@
 package io.quorate.storage.control.takeover;
 
 import io.quorate.internal.v1.Takeover;
-import io.quorate.proto.backup.Takeovers;
+import io.quorate.model.backup.Takeovers;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
 import java.util.ArrayDeque;

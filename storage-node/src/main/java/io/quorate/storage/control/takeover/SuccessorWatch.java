@@ -1,7 +1,7 @@
 package io.quorate.storage.control.takeover;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.backup.Takeovers;
+import io.quorate.model.backup.Takeovers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

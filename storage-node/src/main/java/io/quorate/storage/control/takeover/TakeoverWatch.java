@@ -3,7 +3,7 @@ package io.quorate.storage.control.takeover;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.Takeover;
-import io.quorate.proto.backup.Takeovers;
+import io.quorate.model.backup.Takeovers;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.takeover.ClusterFiles;
 import io.quorate.storage.platform.finding.Findings;

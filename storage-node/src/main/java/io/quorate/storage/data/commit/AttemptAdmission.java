@@ -1,6 +1,6 @@
 package io.quorate.storage.data.commit;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.group.TaskTimer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.quorate.storage.data.commit;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 
 /**
  * How much {@link Work} one tenant's attempts may have in flight. Like a congestion window, it

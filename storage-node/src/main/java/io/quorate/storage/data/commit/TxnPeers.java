@@ -2,7 +2,7 @@ package io.quorate.storage.data.commit;
 
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.model.routing.RoutingTable;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;

@@ -1,15 +1,15 @@
 package io.quorate.storage.data.group;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.model.kv.NewestChanges;
 import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.key.KeyPrefix;
-import io.quorate.proto.kv.NewestChanges;
 import io.quorate.proto.op.ChangeCursor;
 import io.quorate.proto.op.ChangeMark;
 import io.quorate.proto.op.ChangeQuery;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.state.KeptRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;

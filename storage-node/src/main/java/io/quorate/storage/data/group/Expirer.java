@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Limits;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.command.Command;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

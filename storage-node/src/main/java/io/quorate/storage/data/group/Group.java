@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.internal.v1.TxnReply;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Outcomes;

@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
-import io.quorate.proto.clock.ClusterClock;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClusterClock;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.data.mvcc.Position;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

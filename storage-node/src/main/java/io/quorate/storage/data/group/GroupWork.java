@@ -1,15 +1,15 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.Contention;
-import io.quorate.proto.fair.FairQueue;
-import io.quorate.proto.fair.Work;
-import io.quorate.proto.fair.WorkEstimates;
-import io.quorate.proto.fair.WorkGate;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.runtime.fair.Contention;
+import io.quorate.runtime.fair.FairQueue;
+import io.quorate.runtime.fair.Work;
+import io.quorate.runtime.fair.WorkEstimates;
+import io.quorate.runtime.fair.WorkGate;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.util.List;
 import java.util.function.Consumer;

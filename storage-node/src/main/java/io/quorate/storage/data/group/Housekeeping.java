@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.data.apply.Checkpoint;

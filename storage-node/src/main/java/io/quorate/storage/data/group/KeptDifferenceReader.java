@@ -2,11 +2,11 @@ package io.quorate.storage.data.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.proto.fair.Work;
-import io.quorate.proto.kv.RevertEffect;
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;

@@ -2,13 +2,13 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.FairQueue;
-import io.quorate.proto.fair.Work;
-import io.quorate.proto.fair.WorkGate;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.runtime.fair.FairQueue;
+import io.quorate.runtime.fair.Work;
+import io.quorate.runtime.fair.WorkGate;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryBuilder;

@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.command.Command.LimitDeletions;
 import io.quorate.storage.data.command.EntryBuilder;
 import io.quorate.storage.data.raft.RaftReplica;

@@ -1,8 +1,8 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.NodeTimes;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryBuilder;
 import java.util.List;

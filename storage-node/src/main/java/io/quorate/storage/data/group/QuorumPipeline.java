@@ -1,6 +1,6 @@
 package io.quorate.storage.data.group;
 
-import io.quorate.proto.pipeline.Pipeline;
+import io.quorate.runtime.pipeline.Pipeline;
 import io.quorate.storage.data.raft.RaftReplica;
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.ReadCallback;
 import io.quorate.storage.data.raft.RaftReplica.Rejection;

@@ -2,11 +2,11 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.group.ReadRounds.Waiting;

@@ -1,8 +1,8 @@
 package io.quorate.storage.data.group;
 
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.runtime.fair.Work;
 
 /** The sizes of the results of reads. */
 public final class ResultSizes {

@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Operation;
+import io.quorate.runtime.fair.Work;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,7 +56,7 @@ public final class TenantOperations {
    *
    * @param spanningWrites transactions over several shards
    * @param background writes of jobs, and reads of watches that catch up
-   * @param work units of {@link io.quorate.proto.fair.Work}, also of watches, expiries and jobs
+   * @param work units of {@link io.quorate.runtime.fair.Work}, also of watches, expiries and jobs
    * @param jobWork the part of the work that moves, restores and purges cause
    * @param waitNanos the time that all operations together were queued, here and in gateways
    */

@@ -1,6 +1,6 @@
 package io.quorate.storage.data.mvcc;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;

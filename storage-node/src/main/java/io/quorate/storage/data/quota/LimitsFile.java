@@ -7,7 +7,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.UsageTotals;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.platform.file.Checksums;
 import io.quorate.storage.platform.file.DurableFiles;

@@ -4,7 +4,7 @@ import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageReport.GroupUsage;
 import io.quorate.internal.v1.UsageTotals;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.apply.state.UsageShare;
 import io.quorate.storage.data.apply.state.UsageShares;

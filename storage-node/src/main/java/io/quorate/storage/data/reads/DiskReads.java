@@ -1,6 +1,6 @@
 package io.quorate.storage.data.reads;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.mvcc.DiskWaits;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,7 +1,7 @@
 package io.quorate.storage.data.reads;
 
-import io.quorate.proto.fair.FairQueue;
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.FairQueue;
+import io.quorate.runtime.fair.Work;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,11 +1,11 @@
 package io.quorate.storage.platform.config;
 
+import io.quorate.model.machine.MachineNames;
+import io.quorate.model.machine.SharedFile;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.file.TextFile;
-import io.quorate.proto.machine.MachineNames;
-import io.quorate.proto.machine.SharedFile;
-import io.quorate.proto.settings.Setting;
-import io.quorate.proto.settings.Settings;
+import io.quorate.runtime.settings.Setting;
+import io.quorate.runtime.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.quorate.storage.platform.config;
 
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.config.ConfigException;
-import io.quorate.proto.secret.MasterKeySource;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.quorate.storage.platform.config;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.DiscoverySettings;
-import io.quorate.proto.discovery.NodeSource;
-import io.quorate.proto.settings.Settings;
+import io.quorate.runtime.discovery.DiscoverySettings;
+import io.quorate.runtime.discovery.NodeSource;
+import io.quorate.runtime.settings.Settings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

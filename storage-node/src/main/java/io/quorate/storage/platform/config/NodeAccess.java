@@ -1,9 +1,9 @@
 package io.quorate.storage.platform.config;
 
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.NodeSource;
-import io.quorate.proto.settings.Secret;
 import io.quorate.proto.tls.TlsFiles;
+import io.quorate.runtime.discovery.NodeSource;
+import io.quorate.runtime.settings.Secret;
 import java.util.List;
 import java.util.Optional;
 

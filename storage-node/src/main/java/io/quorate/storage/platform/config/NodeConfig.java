@@ -1,13 +1,13 @@
 package io.quorate.storage.platform.config;
 
+import io.quorate.model.machine.MachineNames;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.NodeSource;
-import io.quorate.proto.machine.MachineNames;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.settings.Reloadable;
-import io.quorate.proto.settings.Secret;
 import io.quorate.proto.tls.TlsFiles;
+import io.quorate.runtime.discovery.NodeSource;
+import io.quorate.runtime.settings.Reloadable;
+import io.quorate.runtime.settings.Secret;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import java.nio.file.Path;
 import java.util.List;

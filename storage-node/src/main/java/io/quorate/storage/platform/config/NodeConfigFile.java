@@ -1,14 +1,14 @@
 package io.quorate.storage.platform.config;
 
-import io.quorate.proto.admission.PeerAdmission;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.DiscoverySettings;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.settings.LiveConfig;
-import io.quorate.proto.settings.Secret;
-import io.quorate.proto.settings.Setting;
-import io.quorate.proto.settings.Settings;
+import io.quorate.runtime.admission.PeerAdmission;
+import io.quorate.runtime.discovery.DiscoverySettings;
+import io.quorate.runtime.settings.LiveConfig;
+import io.quorate.runtime.settings.Secret;
+import io.quorate.runtime.settings.Setting;
+import io.quorate.runtime.settings.Settings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.storage.platform.config;
 
 import io.quorate.proto.config.ConfigException;
-import io.quorate.proto.settings.Settings;
+import io.quorate.runtime.settings.Settings;
 
 /**
  * How a leader paces its messages to a follower. Both values must fit the election timeout.

@@ -1,6 +1,6 @@
 package io.quorate.storage.platform.config;
 
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeySource;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

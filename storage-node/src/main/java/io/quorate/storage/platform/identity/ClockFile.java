@@ -2,7 +2,7 @@ package io.quorate.storage.platform.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.proto.clock.ClusterClock;
+import io.quorate.runtime.clock.ClusterClock;
 import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

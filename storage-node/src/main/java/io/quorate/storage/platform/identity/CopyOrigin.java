@@ -2,8 +2,8 @@ package io.quorate.storage.platform.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.model.machine.MovedFrom;
 import io.quorate.proto.key.XxHash64;
-import io.quorate.proto.machine.MovedFrom;
 import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

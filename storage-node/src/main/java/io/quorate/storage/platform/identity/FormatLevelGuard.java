@@ -3,8 +3,8 @@ package io.quorate.storage.platform.identity;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.settings.SoftwareVersion;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.runtime.settings.SoftwareVersion;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;

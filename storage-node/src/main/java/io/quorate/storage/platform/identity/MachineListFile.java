@@ -3,7 +3,7 @@ package io.quorate.storage.platform.identity;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.admission.MachineList;
+import io.quorate.runtime.admission.MachineList;
 import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

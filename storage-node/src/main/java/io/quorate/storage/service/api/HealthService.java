@@ -5,7 +5,7 @@ import io.quorate.internal.v1.health.HealthCheckResponse;
 import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
 import io.quorate.proto.grpc.ReplicaProbe;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.rpc.PublicServices;
+import io.quorate.runtime.grpc.PublicServices;
 import io.quorate.storage.cluster.health.Readiness;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.ServedCall;

@@ -1,18 +1,18 @@
 package io.quorate.storage.service.api;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.kv.KeyMessages;
+import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.WaitingCalls;

@@ -1,6 +1,6 @@
 package io.quorate.storage.service.api;
 
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;

@@ -1,10 +1,11 @@
 package io.quorate.storage.service.api;
 
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.lease.LeaseGrant;
+import io.quorate.model.lease.LeaseMessages;
+import io.quorate.model.lease.LeaseShards;
+import io.quorate.model.lease.MergedLease;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.lease.LeaseGrant;
-import io.quorate.proto.lease.LeaseShards;
-import io.quorate.proto.lease.MergedLease;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.LeaseKey;
 import io.quorate.proto.op.Limits;
@@ -13,7 +14,6 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RequestId;
-import io.quorate.proto.rpc.LeaseMessages;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;

@@ -1,12 +1,12 @@
 package io.quorate.storage.service.api;
 
-import io.quorate.proto.access.Authorizer;
+import io.quorate.model.access.Authorizer;
+import io.quorate.model.routing.ShardLayout;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.ShardLayout;
 import io.quorate.storage.cluster.rpc.ServedCall;
 import io.quorate.storage.data.group.WaitingCalls;
 import io.vertx.grpc.server.GrpcServerRequest;

@@ -1,6 +1,6 @@
 package io.quorate.storage.service.api;
 
-import io.quorate.proto.placement.Placement;
+import io.quorate.model.placement.Placement;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.data.group.Group;

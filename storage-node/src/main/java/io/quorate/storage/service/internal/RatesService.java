@@ -1,7 +1,7 @@
 package io.quorate.storage.service.internal;
 
 import io.quorate.internal.v1.ShareRequest;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;

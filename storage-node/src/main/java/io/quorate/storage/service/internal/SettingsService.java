@@ -1,9 +1,9 @@
 package io.quorate.storage.service.internal;
 
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.settings.LiveConfig;
+import io.quorate.runtime.settings.LiveConfig;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Leaders;

@@ -5,7 +5,7 @@ import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantUsageRequest;
 import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageTotals;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;

@@ -2,7 +2,7 @@ package io.quorate.storage.service.machine;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MachineRequest;
-import io.quorate.proto.certs.MachineAuthority;
+import io.quorate.model.certs.MachineAuthority;
 import io.quorate.proto.error.ErrorCode;
 
 /**

@@ -3,7 +3,7 @@ package io.quorate.storage.service.machine;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.SecretsRecord;
-import io.quorate.proto.machine.SecretsStages;
+import io.quorate.model.machine.SecretsStages;
 import io.quorate.storage.platform.finding.Findings;
 import java.util.ArrayList;
 import java.util.List;

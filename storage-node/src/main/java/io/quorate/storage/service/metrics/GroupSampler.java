@@ -1,7 +1,7 @@
 package io.quorate.storage.service.metrics;
 
-import io.quorate.proto.metrics.Metric;
-import io.quorate.proto.metrics.MetricSource;
+import io.quorate.runtime.metrics.Metric;
+import io.quorate.runtime.metrics.MetricSource;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.Member;
 import io.quorate.storage.data.raft.RaftReplica.Status;

@@ -2,8 +2,8 @@ package io.quorate.storage.service.metrics;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.runtime.guard.PortGuard;
 import io.quorate.storage.cluster.health.Readiness;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

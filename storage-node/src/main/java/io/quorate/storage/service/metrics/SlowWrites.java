@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.proto.frame.NodeTimes;
-import io.quorate.proto.metrics.LineLimiter;
+import io.quorate.runtime.metrics.LineLimiter;
 import io.quorate.storage.data.group.EntryObserver;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.Finding;
-import io.quorate.proto.clock.ClusterClock;
+import io.quorate.runtime.clock.ClusterClock;
 import io.quorate.storage.platform.finding.Findings;
 import java.util.Optional;
 

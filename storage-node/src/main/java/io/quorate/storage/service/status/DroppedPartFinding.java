@@ -1,7 +1,7 @@
 package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.Finding;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.finding.Findings;
 import java.util.Optional;

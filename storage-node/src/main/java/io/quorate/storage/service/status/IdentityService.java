@@ -2,7 +2,7 @@ package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.settings.SoftwareVersion;
+import io.quorate.runtime.settings.SoftwareVersion;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.platform.identity.NodeIdentity;

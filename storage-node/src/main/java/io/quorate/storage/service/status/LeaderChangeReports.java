@@ -1,7 +1,7 @@
 package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.LeaderChangeStatus;
-import io.quorate.proto.health.FrequentElections;
+import io.quorate.model.health.FrequentElections;
 import io.quorate.storage.data.raft.LeaderChange;
 import io.quorate.storage.data.raft.RaftReplica;
 import java.util.Comparator;

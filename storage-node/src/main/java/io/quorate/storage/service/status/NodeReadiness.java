@@ -2,11 +2,10 @@ package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.proto.admission.MachineList;
-import io.quorate.proto.admission.Verdict;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.machine.MachineProofs;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.machine.MachineProofs;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.runtime.admission.Verdict;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.Readiness;
 import io.quorate.storage.cluster.health.Readiness.Check;
@@ -84,7 +83,7 @@ public final class NodeReadiness {
     }
     replay(checks);
     view.ifPresent(known -> membership(known, checks));
-    if (view.filter(known -> MachineList.isCutOff(identity.get().nodeId(), known)).isPresent()) {
+    if (view.filter(known -> Memberships.isCutOff(identity.get().nodeId(), known)).isPresent()) {
       checks.add(new Check("machine", false, Verdict.REMOVED.reason()));
     }
     if (view.isEmpty() && identity.get().isReplaced()) {

@@ -2,7 +2,7 @@ package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import java.util.List;
 
 /**

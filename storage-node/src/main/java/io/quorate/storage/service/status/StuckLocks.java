@@ -2,7 +2,7 @@ package io.quorate.storage.service.status;
 
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.data.apply.state.OpenTransactions.Intent;
 import io.quorate.storage.data.group.Group;

@@ -8,7 +8,7 @@ import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.cluster.catalog.CatalogFeed;

@@ -3,7 +3,7 @@ package io.quorate.storage.background.cut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CutRecord;
-import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.model.catalog.MoveCodec;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 

@@ -14,7 +14,7 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Txn;
 import io.quorate.storage.Await;

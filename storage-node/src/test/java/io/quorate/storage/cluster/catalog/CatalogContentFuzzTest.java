@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import java.util.Arrays;
 import java.util.List;
 

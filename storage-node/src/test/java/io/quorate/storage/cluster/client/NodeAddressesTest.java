@@ -2,7 +2,7 @@ package io.quorate.storage.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.catalog.CatalogAge;
+import io.quorate.model.catalog.CatalogAge;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.NodeConfigFile;

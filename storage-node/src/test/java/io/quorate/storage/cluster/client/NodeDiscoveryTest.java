@@ -3,7 +3,7 @@ package io.quorate.storage.cluster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.NodeSource;
+import io.quorate.runtime.discovery.NodeSource;
 import io.quorate.storage.Await;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

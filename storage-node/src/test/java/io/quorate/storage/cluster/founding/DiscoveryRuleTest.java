@@ -3,9 +3,9 @@ package io.quorate.storage.cluster.founding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.model.health.ClusterObservation.NodeAnswer;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.discovery.ProbedAddress;
-import io.quorate.proto.health.ClusterObservation.NodeAnswer;
+import io.quorate.runtime.discovery.ProbedAddress;
 import io.quorate.storage.cluster.client.DiscoveredNodes;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import java.util.HashMap;

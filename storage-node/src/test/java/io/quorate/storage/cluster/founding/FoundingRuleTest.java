@@ -6,7 +6,7 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.ReplicaStatus;
-import io.quorate.proto.health.ClusterObservation.NodeAnswer;
+import io.quorate.model.health.ClusterObservation.NodeAnswer;
 import io.quorate.storage.cluster.founding.FoundingRule.Decision;
 import io.quorate.storage.cluster.founding.FoundingRule.Found;
 import io.quorate.storage.cluster.founding.FoundingRule.Resume;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeStatus;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
-import io.quorate.proto.clock.ClockPoll;
+import io.quorate.runtime.clock.ClockPoll;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.quorate.storage.cluster.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.model.catalog.ClusterIds;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

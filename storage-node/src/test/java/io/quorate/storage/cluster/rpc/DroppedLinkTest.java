@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.NodeConnections;
-import io.quorate.proto.link.LinkMonitor;
-import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.runtime.link.LinkMonitor;
+import io.quorate.runtime.link.Relays;
 import io.quorate.storage.node.TestCertificates;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

@@ -2,7 +2,7 @@ package io.quorate.storage.cluster.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.guard.PortGuard;
+import io.quorate.runtime.guard.PortGuard;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -10,10 +10,10 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.DefinitionTags;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.control.admin.access.IdentityFixture;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.quorate.storage.control.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

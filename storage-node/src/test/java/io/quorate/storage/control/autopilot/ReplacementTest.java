@@ -6,7 +6,7 @@ import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeOutages;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.quorate.storage.control.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeySource;
 import org.junit.jupiter.api.Test;
 
 final class SigningKeyRotatorTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.cluster.health.NodeStates;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.quorate.storage.control.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.placement.ZonePreference;
+import io.quorate.model.placement.ZonePreference;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.Member;
 import java.util.List;

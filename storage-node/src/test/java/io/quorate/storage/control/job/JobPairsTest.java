@@ -3,10 +3,10 @@ package io.quorate.storage.control.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.model.job.Conflicts;
+import io.quorate.model.job.Use;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.job.Conflicts;
-import io.quorate.proto.job.Use;
 import io.quorate.storage.control.job.JobCluster.Start;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;

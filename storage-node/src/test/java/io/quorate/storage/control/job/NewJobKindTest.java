@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.JobInfo;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.job.Claim;
-import io.quorate.proto.job.Claims;
-import io.quorate.proto.job.Job;
-import io.quorate.proto.job.Use;
+import io.quorate.model.job.Claim;
+import io.quorate.model.job.Claims;
+import io.quorate.model.job.Job;
+import io.quorate.model.job.Use;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.job.JobCluster.Start;
 import io.quorate.storage.control.job.example.GroupVisits;

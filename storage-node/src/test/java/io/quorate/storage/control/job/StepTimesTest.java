@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobStepTime;
-import io.quorate.proto.job.Job.Step;
+import io.quorate.model.job.Job.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Takeover;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.BackupFiles;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.store.BackupStore;

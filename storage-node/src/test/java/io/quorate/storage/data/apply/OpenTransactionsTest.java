@@ -2,7 +2,7 @@ package io.quorate.storage.data.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.access.KeyRanges;
+import io.quorate.model.access.KeyRanges;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.OpenTransactions;

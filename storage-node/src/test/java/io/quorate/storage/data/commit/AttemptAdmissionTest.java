@@ -2,7 +2,7 @@ package io.quorate.storage.data.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;

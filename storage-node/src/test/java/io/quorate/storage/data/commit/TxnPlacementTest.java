@@ -9,7 +9,7 @@ import static io.quorate.storage.data.commit.TxnCluster.bytes;
 import static io.quorate.storage.data.commit.TxnCluster.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Entry;

@@ -3,8 +3,7 @@ package io.quorate.storage.data.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.fair.Work;
-import io.quorate.proto.kv.NewestChanges;
+import io.quorate.model.kv.NewestChanges;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.ChangeCursor;
 import io.quorate.proto.op.ChangeMark;
@@ -16,6 +15,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.proto.op.WriteContext;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.MachineFixture;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.command.Command;

@@ -9,10 +9,10 @@ import static io.quorate.storage.data.group.GroupFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.group.GroupFixture.Answers;

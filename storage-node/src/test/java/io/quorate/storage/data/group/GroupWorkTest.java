@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.fair.Work;
-import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
@@ -24,6 +22,8 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.op.VersionRules;
+import io.quorate.runtime.fair.Work;
+import io.quorate.runtime.fair.WorkEstimates;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.reads.FairReads;
 import java.nio.file.Path;

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;

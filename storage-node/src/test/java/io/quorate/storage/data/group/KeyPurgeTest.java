@@ -8,9 +8,9 @@ import static io.quorate.storage.data.group.GroupFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeptNames;
-import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;

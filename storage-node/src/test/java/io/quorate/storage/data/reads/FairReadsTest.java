@@ -3,7 +3,7 @@ package io.quorate.storage.data.reads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

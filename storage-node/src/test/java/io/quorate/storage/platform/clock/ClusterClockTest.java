@@ -2,9 +2,9 @@ package io.quorate.storage.platform.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.clock.ClockOffset;
-import io.quorate.proto.clock.ClusterClock;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClockOffset;
+import io.quorate.runtime.clock.ClusterClock;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.platform.identity.ClockFile;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.node.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.admission.MachineList;
+import io.quorate.runtime.admission.MachineList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.ListCatalogRequest;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Methods;

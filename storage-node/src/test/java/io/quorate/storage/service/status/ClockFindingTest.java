@@ -2,8 +2,8 @@ package io.quorate.storage.service.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.clock.ClockOffset;
-import io.quorate.proto.clock.ClusterClock;
+import io.quorate.runtime.clock.ClockOffset;
+import io.quorate.runtime.clock.ClusterClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.ObservedTenant;
 import io.quorate.internal.v1.ReplicaStatus;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.Await;

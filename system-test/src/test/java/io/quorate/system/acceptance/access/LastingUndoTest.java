@@ -7,7 +7,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.main.QuorateCli;
 import io.quorate.internal.v1.RevertScope;
-import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.model.job.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.testreport.SlowTest;

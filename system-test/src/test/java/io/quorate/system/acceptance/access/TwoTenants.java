@@ -8,7 +8,7 @@ import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.StartSessionRequest;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;

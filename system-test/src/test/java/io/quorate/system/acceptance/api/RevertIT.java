@@ -13,7 +13,7 @@ import io.quorate.client.ScanRequest;
 import io.quorate.client.admin.RevertPreview;
 import io.quorate.client.admin.RevertRequests.ListReverts;
 import io.quorate.client.admin.RevertRequests.PreviewRevert;
-import io.quorate.proto.watch.Positions;
+import io.quorate.model.watch.Positions;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;

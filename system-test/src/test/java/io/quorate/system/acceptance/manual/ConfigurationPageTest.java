@@ -2,9 +2,9 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.settings.Setting;
-import io.quorate.proto.settings.Settings;
 import io.quorate.proto.time.TimeSpan;
+import io.quorate.runtime.settings.Setting;
+import io.quorate.runtime.settings.Settings;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.MarkedText;
 import java.io.IOException;

@@ -27,7 +27,7 @@ final class FindingCodes {
 
   static SortedSet<String> all() throws IOException {
     SortedSet<String> codes = new TreeSet<>();
-    for (String module : List.of("storage-node", "gateway", "proto/server")) {
+    for (String module : List.of("storage-node", "gateway", "cluster-model", "server-runtime")) {
       Path sources = Distribution.find().root().resolve(module).resolve("src/main/java");
       try (Stream<Path> files = Files.walk(sources)) {
         for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {

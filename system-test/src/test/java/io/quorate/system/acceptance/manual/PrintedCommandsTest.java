@@ -32,7 +32,7 @@ final class PrintedCommandsTest {
   @Test
   void exist() throws IOException {
     TreeSet<String> advised = new TreeSet<>();
-    for (String module : List.of("storage-node", "gateway", "proto/server")) {
+    for (String module : List.of("storage-node", "gateway", "cluster-model", "server-runtime")) {
       try (Stream<Path> files =
           Files.walk(Distribution.find().root().resolve(module).resolve("src/main/java"))) {
         for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {

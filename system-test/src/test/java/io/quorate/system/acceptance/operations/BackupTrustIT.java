@@ -2,8 +2,8 @@ package io.quorate.system.acceptance.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.bytes.Sha256;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;

@@ -3,7 +3,7 @@ package io.quorate.system.acceptance.start;
 import static io.quorate.system.harness.LocalMachines.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.LocalMachines;

@@ -4,8 +4,8 @@ import static io.quorate.system.harness.LocalMachines.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.ExitCode;
+import io.quorate.model.certs.RootAuthority;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.certs.RootAuthority;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.LocalMachines;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.client.NodeTls;
 import io.quorate.client.QuorateClient;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.quorate.system.acceptance.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.HttpConnection;

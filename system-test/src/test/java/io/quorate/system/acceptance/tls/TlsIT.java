@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.MarkedText;
 import io.quorate.system.harness.MetricsTable;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.system.etcd.EtcdCluster;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.DevCluster;

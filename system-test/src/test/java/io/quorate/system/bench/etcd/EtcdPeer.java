@@ -2,7 +2,7 @@ package io.quorate.system.bench.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;

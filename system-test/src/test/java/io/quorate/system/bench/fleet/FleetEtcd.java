@@ -1,7 +1,7 @@
 package io.quorate.system.bench.fleet;
 
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.system.bench.etcd.EtcdPeer;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Distribution;

@@ -3,7 +3,7 @@ package io.quorate.system.bench.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.dev.DevCommand;
-import io.quorate.proto.certs.CertificateKind;
+import io.quorate.model.certs.CertificateKind;
 import io.quorate.system.bench.etcd.EtcdPeer;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.DevCluster;

@@ -23,7 +23,7 @@ enum Layer {
       "Snapshots and backups",
       "io/quorate/storage/snapshot/ io/quorate/storage/throttle/ io/quorate/storage/backup/"
           + " net/jpountz/lz4/"),
-  CODECS("Codecs", "io/quorate/proto/ com/google/protobuf/ io/quorate/v1/"),
+  CODECS("Codecs", "io/quorate/proto/ io/quorate/model/ com/google/protobuf/ io/quorate/v1/"),
   NODE("Rest of the storage node", "io/quorate/storage/"),
   JIT(
       "JIT compiler and garbage collector",

@@ -3,7 +3,7 @@ package io.quorate.system.fault.recovery;
 import static io.quorate.system.fault.recovery.RecoveryPlan.pick;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.fault.recovery.BackupActions.Backup;
 import io.quorate.system.fault.recovery.BackupActions.Target;

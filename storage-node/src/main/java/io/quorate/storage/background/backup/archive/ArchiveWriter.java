@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup.archive;
 
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import io.quorate.storage.data.apply.state.StateView;

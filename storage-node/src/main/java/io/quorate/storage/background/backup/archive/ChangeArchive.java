@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup.archive;
 
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Keys;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;

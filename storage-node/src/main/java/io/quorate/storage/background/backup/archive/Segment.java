@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup.archive;
 
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.model.catalog.MoveCodec;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.TimeMark;
 import java.util.HexFormat;

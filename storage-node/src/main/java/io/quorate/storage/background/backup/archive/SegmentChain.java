@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup.archive;
 
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClusterTime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

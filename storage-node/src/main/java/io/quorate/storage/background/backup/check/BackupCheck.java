@@ -1,8 +1,8 @@
 package io.quorate.storage.background.backup.check;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.bytes.MalformedException;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;

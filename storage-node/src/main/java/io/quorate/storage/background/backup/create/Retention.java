@@ -2,7 +2,7 @@ package io.quorate.storage.background.backup.create;
 
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.ScheduledBackup;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClusterTime;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;

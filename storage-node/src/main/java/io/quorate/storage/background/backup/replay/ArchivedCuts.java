@@ -4,7 +4,7 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.archive.Segment;

@@ -2,7 +2,7 @@ package io.quorate.storage.background.backup.replay;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
-import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.model.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.archive.Segment;

@@ -1,9 +1,9 @@
 package io.quorate.storage.background.backup.restore;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.model.kv.MatchTally;
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.kv.MatchTally;
-import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Condition;
 import io.quorate.storage.background.backup.rows.KeyDifference;
 import io.quorate.storage.background.backup.rows.StateMerge;

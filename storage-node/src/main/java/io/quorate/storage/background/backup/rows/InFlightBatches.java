@@ -1,8 +1,8 @@
 package io.quorate.storage.background.backup.rows;
 
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;

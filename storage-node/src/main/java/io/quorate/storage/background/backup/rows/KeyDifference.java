@@ -1,6 +1,6 @@
 package io.quorate.storage.background.backup.rows;
 
-import io.quorate.proto.kv.RevertEffect;
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.Version;

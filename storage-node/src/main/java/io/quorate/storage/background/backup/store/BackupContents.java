@@ -1,8 +1,8 @@
 package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.model.backup.StoredBackups.KeySink;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.backup.StoredBackups.KeySink;
 import io.quorate.proto.key.Shards;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.data.apply.state.StoreKeys;

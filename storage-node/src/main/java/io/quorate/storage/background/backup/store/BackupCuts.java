@@ -2,8 +2,8 @@ package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.MoveCodec;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;

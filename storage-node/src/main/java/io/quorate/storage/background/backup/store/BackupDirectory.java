@@ -2,12 +2,12 @@ package io.quorate.storage.background.backup.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.bytes.Sha256;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.BackupFiles;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup.store;
 
 import io.quorate.internal.v1.Cut;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.key.XxHash64;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup.store;
 
-import io.quorate.proto.backup.StoredBackups;
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.backup.StoredBackups;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.storage.platform.config.BackupConfig;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import java.nio.file.Path;

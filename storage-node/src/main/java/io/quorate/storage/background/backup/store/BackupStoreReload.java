@@ -1,6 +1,6 @@
 package io.quorate.storage.background.backup.store;
 
-import io.quorate.proto.settings.KeyFileGuard;
+import io.quorate.runtime.settings.KeyFileGuard;
 import io.quorate.storage.platform.config.BackupConfig;
 import java.util.List;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.quorate.storage.background.backup.store;
 
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
+import io.quorate.model.secret.RandomBytes;
+import io.quorate.model.secret.SealedException;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
-import io.quorate.proto.secret.RandomBytes;
-import io.quorate.proto.secret.SealedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

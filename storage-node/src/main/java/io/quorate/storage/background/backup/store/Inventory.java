@@ -1,8 +1,8 @@
 package io.quorate.storage.background.backup.store;
 
+import io.quorate.model.secret.MasterKeys;
+import io.quorate.model.secret.RecordMac;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.secret.MasterKeys;
-import io.quorate.proto.secret.RecordMac;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.quorate.storage.background.backup.store;
 
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.BackupFiles;
 import io.quorate.storage.platform.file.NewFile;
 import java.io.IOException;

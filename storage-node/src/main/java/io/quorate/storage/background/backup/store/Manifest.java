@@ -1,10 +1,10 @@
 package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.backup.UploadIds;
+import io.quorate.model.backup.UploadIds;
+import io.quorate.model.secret.MasterKeys;
+import io.quorate.model.secret.RecordMac;
 import io.quorate.proto.bytes.Sha256;
-import io.quorate.proto.secret.MasterKeys;
-import io.quorate.proto.secret.RecordMac;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -1,10 +1,10 @@
 package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;

@@ -1,8 +1,8 @@
 package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.backup.BackupOwners;
-import io.quorate.proto.backup.UploadIds;
+import io.quorate.model.backup.BackupOwners;
+import io.quorate.model.backup.UploadIds;
 
 /**
  * What a reader of the store accepts besides authenticated files and the {@link Inventory}.

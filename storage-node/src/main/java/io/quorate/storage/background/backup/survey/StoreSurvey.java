@@ -6,7 +6,7 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupStatus;
 import io.quorate.client.admin.RestorableTimes;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.backup.BackupTimes;
+import io.quorate.model.backup.BackupTimes;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.Timestamps;

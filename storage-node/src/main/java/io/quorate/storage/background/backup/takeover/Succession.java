@@ -3,7 +3,7 @@ package io.quorate.storage.background.backup.takeover;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Takeover;
 import io.quorate.internal.v1.TakeoverOrder;
-import io.quorate.proto.backup.Takeovers;
+import io.quorate.model.backup.Takeovers;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.store.BackupStore;
 import java.util.Set;

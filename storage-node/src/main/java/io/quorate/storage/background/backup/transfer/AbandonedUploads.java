@@ -1,6 +1,6 @@
 package io.quorate.storage.background.backup.transfer;
 
-import io.quorate.proto.backup.UploadIds;
+import io.quorate.model.backup.UploadIds;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.platform.file.NewFile;
 import java.io.IOException;

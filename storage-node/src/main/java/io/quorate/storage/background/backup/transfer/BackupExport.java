@@ -1,11 +1,11 @@
 package io.quorate.storage.background.backup.transfer;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.store.BackupStore;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.quorate.storage.background.backup.transfer;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BeginTransferRequest;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.admin.BackupEnvelope;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupStore;

@@ -1,12 +1,12 @@
 package io.quorate.storage.background.backup.transfer;
 
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import io.quorate.model.secret.MasterKeys;
+import io.quorate.model.secret.RandomBytes;
+import io.quorate.model.secret.SealedException;
 import io.quorate.proto.admin.BackupEnvelope;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.secret.MasterKeys;
-import io.quorate.proto.secret.RandomBytes;
-import io.quorate.proto.secret.SealedException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

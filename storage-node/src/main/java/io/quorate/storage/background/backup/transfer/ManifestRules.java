@@ -2,9 +2,9 @@ package io.quorate.storage.background.backup.transfer;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.VersionRuleInfo;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.VersionRuleRecords;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;

@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup.transfer;
 
 import io.quorate.internal.v1.BeginTransferRequest;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import java.time.Duration;
 import java.util.LinkedHashMap;

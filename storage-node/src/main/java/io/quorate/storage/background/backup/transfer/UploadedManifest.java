@@ -2,9 +2,9 @@ package io.quorate.storage.background.backup.transfer;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BeginTransferRequest;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
+import io.quorate.model.backup.BackupOwners;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.RevisionLimits;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.quorate.storage.control.admin.access;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.ClientCas;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.tls.ClientCa;

@@ -2,12 +2,12 @@ package io.quorate.storage.control.admin.access;
 
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.IssuerRecord;
-import io.quorate.proto.access.ExternalAccess;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.IssuerRecords;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.access.ExternalAccess;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.catalog.IssuerRecords;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.cluster.catalog.CounterFloors;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;

@@ -7,9 +7,9 @@ import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.SessionRecordOrBuilder;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.ExternalAccess;
+import io.quorate.model.access.ExternalAccess;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.auth.Role;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;
 

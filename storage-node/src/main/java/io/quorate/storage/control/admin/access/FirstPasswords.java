@@ -2,7 +2,7 @@ package io.quorate.storage.control.admin.access;
 
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.ArrayList;
 import java.util.List;

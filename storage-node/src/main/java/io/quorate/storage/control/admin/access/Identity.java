@@ -5,8 +5,8 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.notFound;
 
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.ExternalAccess;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.access.ExternalAccess;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;

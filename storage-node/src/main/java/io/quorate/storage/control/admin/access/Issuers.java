@@ -5,8 +5,8 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.checkArgu
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.UpdateIssuerRequest;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.DefinitionTags;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;

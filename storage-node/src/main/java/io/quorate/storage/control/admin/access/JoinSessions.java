@@ -1,6 +1,6 @@
 package io.quorate.storage.control.admin.access;
 
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.Principal;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 
 /** The operators' sessions that joins of machines have started. Pure. */

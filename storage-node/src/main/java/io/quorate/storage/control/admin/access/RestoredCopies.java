@@ -4,11 +4,11 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.ExternalAccess;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.ExternalAccess;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.auth.Role;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;

@@ -1,9 +1,9 @@
 package io.quorate.storage.control.admin.access;
 
 import io.quorate.internal.v1.RevocationRecord;
-import io.quorate.proto.access.Revocations;
-import io.quorate.proto.access.TokenClaims;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.access.Revocations;
+import io.quorate.model.access.TokenClaims;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;

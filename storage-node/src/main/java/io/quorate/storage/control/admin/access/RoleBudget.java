@@ -1,8 +1,8 @@
 package io.quorate.storage.control.admin.access;
 
 import io.quorate.internal.v1.RoleRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;

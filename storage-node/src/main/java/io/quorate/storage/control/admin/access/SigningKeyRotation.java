@@ -5,9 +5,9 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.RotateSigningKeyRequest;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.SigningPeriods;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.SigningPeriods;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.cluster.catalog.SigningKeys;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.time.Instant;

@@ -2,11 +2,11 @@ package io.quorate.storage.control.admin.access;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.proto.access.CustomRoles;
-import io.quorate.proto.access.Principal;
+import io.quorate.model.access.CustomRoles;
+import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.auth.Role;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.List;

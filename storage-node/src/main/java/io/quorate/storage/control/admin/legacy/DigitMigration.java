@@ -1,7 +1,7 @@
 package io.quorate.storage.control.admin.legacy;
 
-import io.quorate.proto.audit.AuditLine;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.audit.AuditLine;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogReader;

@@ -4,8 +4,8 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.checkArgu
 
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

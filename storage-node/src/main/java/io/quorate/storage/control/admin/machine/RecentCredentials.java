@@ -5,7 +5,7 @@ import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.time.Timestamps;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.ArrayList;

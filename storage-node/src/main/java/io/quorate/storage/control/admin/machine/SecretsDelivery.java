@@ -9,9 +9,9 @@ import io.quorate.internal.v1.SealedSecrets;
 import io.quorate.internal.v1.SecretsRecord;
 import io.quorate.internal.v1.SecretsStage;
 import io.quorate.internal.v1.SecretsStatus;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.machine.SecretsStages;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.machine.SecretsStages;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.Optional;
 

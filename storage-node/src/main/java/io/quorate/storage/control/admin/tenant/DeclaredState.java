@@ -6,9 +6,9 @@ import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.access.ExternalAccess;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.model.access.ExternalAccess;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.EtcdTenants;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 
 /** Reduces records to what a definition declares, in a normal form that can be compared. Pure. */

@@ -5,7 +5,7 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;

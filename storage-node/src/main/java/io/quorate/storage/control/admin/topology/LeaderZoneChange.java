@@ -1,10 +1,10 @@
 package io.quorate.storage.control.admin.topology;
 
 import io.quorate.internal.v1.ClusterRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.placement.ZonePreference;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.placement.ZonePreference;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.HashSet;

@@ -2,9 +2,9 @@ package io.quorate.storage.control.admin.topology;
 
 import io.quorate.internal.v1.Takeover;
 import io.quorate.internal.v1.TakeoverChange;
-import io.quorate.proto.backup.Takeovers;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.backup.Takeovers;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;

@@ -5,10 +5,10 @@ import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.AuditSettings;
 import io.quorate.internal.v1.AuditShare;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.audit.AuditLine;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.model.access.Principal;
+import io.quorate.model.audit.AuditLine;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.runtime.clock.ClusterTime;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,8 +4,8 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.internal.v1.AuditSettings;
 import io.quorate.internal.v1.UpdateAuditRequest;
-import io.quorate.proto.audit.AuditDefaults;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.audit.AuditDefaults;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.time.TimeSpan;
 import java.util.function.LongFunction;
 

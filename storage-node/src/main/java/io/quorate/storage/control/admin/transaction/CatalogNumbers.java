@@ -1,9 +1,9 @@
 package io.quorate.storage.control.admin.transaction;
 
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.cluster.catalog.CounterFloors;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.quorate.storage.control.admin.transaction;
 
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.quorate.internal.v1.BackupKeys;
 import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.control.job.JobContext;
 import java.util.ArrayList;
 import java.util.List;

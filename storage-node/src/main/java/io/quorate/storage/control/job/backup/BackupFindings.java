@@ -4,7 +4,7 @@ import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.backup.ScheduledSubject;
+import io.quorate.model.backup.ScheduledSubject;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.archive.Archiver;

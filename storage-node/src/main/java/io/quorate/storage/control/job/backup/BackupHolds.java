@@ -3,7 +3,7 @@ package io.quorate.storage.control.job.backup;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.model.catalog.BackupWorks;
 import io.quorate.storage.control.job.step.HistoryNeeds;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import io.quorate.storage.data.apply.state.HistoryHold.Kind;

@@ -5,7 +5,7 @@ import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupTestWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.check.ArchiveCheck;

@@ -2,8 +2,8 @@ package io.quorate.storage.control.job.backup;
 
 import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;

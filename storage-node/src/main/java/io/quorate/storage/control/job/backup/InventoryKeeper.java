@@ -6,7 +6,7 @@ import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.InventoryWriter;
 import io.quorate.storage.background.backup.store.StoreTrust;

@@ -2,7 +2,7 @@ package io.quorate.storage.control.job.backup;
 
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;
 

@@ -9,8 +9,8 @@ import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.job.MembershipJob;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.job.MembershipJob;
 import io.quorate.storage.cluster.health.NodeStates;
 import java.util.Optional;
 

@@ -5,9 +5,9 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.job.MembershipJob;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.catalog.Memberships;
+import io.quorate.model.job.MembershipJob;
 import io.quorate.storage.cluster.health.NodeStates;
 import java.util.Optional;
 

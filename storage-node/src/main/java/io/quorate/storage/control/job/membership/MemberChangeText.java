@@ -1,7 +1,7 @@
 package io.quorate.storage.control.job.membership;
 
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.storage.data.raft.LeaderChange.Cause;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.LeadershipHandover;

@@ -2,7 +2,7 @@ package io.quorate.storage.control.job.membership;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobPriority;
-import io.quorate.proto.catalog.JobPriorities;
+import io.quorate.model.catalog.JobPriorities;
 import io.quorate.storage.data.raft.CopyPace;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.model.catalog.MoveWorks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

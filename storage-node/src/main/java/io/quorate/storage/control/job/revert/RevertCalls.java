@@ -2,7 +2,7 @@ package io.quorate.storage.control.job.revert;
 
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;

@@ -3,7 +3,7 @@ package io.quorate.storage.control.job.revert;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
-import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.model.job.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.rows.StateMerge;

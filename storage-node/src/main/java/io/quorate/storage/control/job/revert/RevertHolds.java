@@ -2,7 +2,7 @@ package io.quorate.storage.control.job.revert;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.model.job.RevertWorks;
 import io.quorate.storage.control.job.step.HistoryNeeds;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import io.quorate.storage.data.apply.state.HistoryHold.Kind;

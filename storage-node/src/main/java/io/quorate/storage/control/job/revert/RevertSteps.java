@@ -5,7 +5,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
-import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.model.job.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.rows.JobPause;

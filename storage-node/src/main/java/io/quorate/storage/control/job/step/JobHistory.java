@@ -2,7 +2,7 @@ package io.quorate.storage.control.job.step;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import io.quorate.storage.data.apply.state.StoredHolds;
 import io.quorate.storage.data.apply.state.StoredHolds.HeldRevision;

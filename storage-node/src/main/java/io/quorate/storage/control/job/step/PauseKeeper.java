@@ -5,7 +5,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.background.backup.rows.JobPause;
 import io.quorate.storage.background.backup.rows.PauseRollback;
 import io.quorate.storage.data.apply.state.TenantPause;

@@ -1,8 +1,8 @@
 package io.quorate.storage.control.job.step;
 
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.EtcdTenants;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.EtcdTenants;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 

@@ -1,6 +1,6 @@
 package io.quorate.storage.data.apply.state;
 
-import io.quorate.proto.access.KeyRanges;
+import io.quorate.model.access.KeyRanges;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Keys;

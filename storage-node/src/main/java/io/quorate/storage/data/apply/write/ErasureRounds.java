@@ -1,6 +1,6 @@
 package io.quorate.storage.data.apply.write;
 
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.data.apply.state.ErasureState;

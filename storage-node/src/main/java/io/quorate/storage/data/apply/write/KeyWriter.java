@@ -1,8 +1,8 @@
 package io.quorate.storage.data.apply.write;
 
-import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.proto.op.WriteContext;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.StateChecksum;
 import io.quorate.storage.data.apply.state.StoreKeys;

@@ -1,6 +1,6 @@
 package io.quorate.storage.data.apply.write;
 
-import io.quorate.proto.catalog.SharedMap;
+import io.quorate.model.sharing.SharedMap;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.StoredHolds;

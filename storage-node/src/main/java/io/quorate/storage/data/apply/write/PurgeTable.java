@@ -1,7 +1,7 @@
 package io.quorate.storage.data.apply.write;
 
 import io.quorate.internal.v1.MovePhase;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;

@@ -1,6 +1,6 @@
 package io.quorate.storage.data.apply.write;
 
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.apply.state.StoreKeys;
 
 /**

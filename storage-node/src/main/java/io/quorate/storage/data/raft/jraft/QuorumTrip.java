@@ -1,6 +1,6 @@
 package io.quorate.storage.data.raft.jraft;
 
-import io.quorate.proto.pipeline.MinRoundTrip;
+import io.quorate.runtime.pipeline.MinRoundTrip;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -17,7 +17,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.google.protobuf.Message;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.storage.data.raft.CopyPace;
 import io.quorate.storage.data.raft.transport.PeerListener;
 import io.quorate.storage.data.raft.transport.RequestHandler;

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorate.internal.v1.DuplicateProcess;
 import io.quorate.internal.v1.RaftHello;
-import io.quorate.proto.machine.MachineProofs;
+import io.quorate.model.machine.MachineProofs;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.tls.ClusterCertificate;

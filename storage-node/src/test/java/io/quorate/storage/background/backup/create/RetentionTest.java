@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.ScheduledBackup;
-import io.quorate.proto.clock.ClusterTime;
+import io.quorate.runtime.clock.ClusterTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.storage.background.backup.files;
 
-import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.model.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.archive.Segment;
 import io.quorate.storage.platform.file.NewFile;

@@ -5,7 +5,7 @@ import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.background.backup.GroupHarness;

@@ -2,9 +2,9 @@ package io.quorate.storage.background.backup.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;
 import io.quorate.storage.background.backup.store.BackupFile;

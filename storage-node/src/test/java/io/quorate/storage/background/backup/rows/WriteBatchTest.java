@@ -2,8 +2,8 @@ package io.quorate.storage.background.backup.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;

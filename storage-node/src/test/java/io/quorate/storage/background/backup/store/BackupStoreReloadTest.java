@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.storage.platform.config.BackupConfig;
 import java.io.IOException;
 import java.nio.file.Files;

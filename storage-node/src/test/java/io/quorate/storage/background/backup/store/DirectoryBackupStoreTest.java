@@ -3,11 +3,11 @@ package io.quorate.storage.background.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.backup.StoredBackups;
+import io.quorate.model.backup.StoredBackups;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.platform.config.BackupConfig;
 import java.io.IOException;

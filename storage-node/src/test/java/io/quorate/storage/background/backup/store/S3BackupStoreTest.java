@@ -2,8 +2,8 @@ package io.quorate.storage.background.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.background.backup.files.S3Server;
 import io.quorate.storage.platform.config.BackupConfig;
 import io.quorate.storage.platform.config.BackupConfig.Addressing;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.Position;

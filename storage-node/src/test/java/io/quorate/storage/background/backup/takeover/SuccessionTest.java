@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.ServerList;
 import io.quorate.internal.v1.Takeover;
-import io.quorate.proto.backup.StoreSummary;
-import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.model.backup.StoreSummary;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.store.BackupStore;
 import java.io.IOException;

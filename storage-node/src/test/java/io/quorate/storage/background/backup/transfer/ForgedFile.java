@@ -2,9 +2,9 @@ package io.quorate.storage.background.backup.transfer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.key.Shards;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.Version;

@@ -10,14 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.StorageQuota;
-import io.quorate.proto.backup.BackupOwners;
+import io.quorate.model.backup.BackupOwners;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RevisionLimits;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.transfer.FileCluster.Sender;
 import io.quorate.storage.data.apply.state.KeptRow;
 import io.quorate.storage.data.apply.state.StoreKeys;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.SessionRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;
 import java.util.stream.Stream;

@@ -9,7 +9,7 @@ import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.SessionRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 import java.util.stream.IntStream;

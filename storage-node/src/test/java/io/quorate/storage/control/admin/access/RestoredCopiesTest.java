@@ -10,7 +10,7 @@ import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.SetPasswordRequest;
 import io.quorate.internal.v1.UpdateUserRequest;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;

@@ -10,7 +10,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.RevocationRecord;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import org.junit.jupiter.api.BeforeEach;

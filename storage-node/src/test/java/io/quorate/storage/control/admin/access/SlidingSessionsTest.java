@@ -7,7 +7,7 @@ import io.quorate.internal.v1.ExtendSessionRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

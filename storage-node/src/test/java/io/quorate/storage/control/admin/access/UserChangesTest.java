@@ -12,7 +12,7 @@ import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.SetPasswordRequest;
 import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

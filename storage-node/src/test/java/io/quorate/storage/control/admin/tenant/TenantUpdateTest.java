@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateTenantRequest;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.data.quota.TenantRules;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.control.admin.MapCatalog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;

@@ -12,12 +12,12 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateAuditRequest;
-import io.quorate.proto.access.Principal;
-import io.quorate.proto.audit.AuditChain;
-import io.quorate.proto.audit.KeyEvents;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.model.access.Principal;
+import io.quorate.model.audit.AuditChain;
+import io.quorate.model.audit.KeyEvents;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
 import java.util.List;
@@ -85,7 +85,7 @@ class AuditLogTest {
 
   private List<AuditRecord> log(int tenantId) {
     return catalog.auditLines(tenantId).stream()
-        .map(io.quorate.proto.audit.AuditLine::read)
+        .map(io.quorate.model.audit.AuditLine::read)
         .toList();
   }
 

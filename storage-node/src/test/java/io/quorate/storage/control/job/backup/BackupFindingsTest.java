@@ -8,7 +8,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.cluster.health.NodeStates;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.replay.ArchivedCluster;
 import io.quorate.storage.background.backup.replay.PointInTime;

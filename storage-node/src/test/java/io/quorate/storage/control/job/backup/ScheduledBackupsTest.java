@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.job.JobContexts;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveWork;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Operation.Revise.Action;

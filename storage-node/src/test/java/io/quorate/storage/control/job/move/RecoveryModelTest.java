@@ -7,7 +7,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.proto.catalog.LostShards;
+import io.quorate.model.catalog.LostShards;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.mvcc.MvccStore;

@@ -11,9 +11,9 @@ import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.job.RevertWorks;
 import io.quorate.storage.control.job.move.MoveCatalog;
 import org.junit.jupiter.api.Test;
 

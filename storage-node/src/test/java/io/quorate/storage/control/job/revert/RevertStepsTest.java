@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertStep;
-import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.background.backup.GroupHarness;

@@ -3,7 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.quorate.proto.fair.Work;
+import io.quorate.runtime.fair.Work;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.gateway.issuer.TestIssuer;
-import io.quorate.proto.secret.MasterKeys;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.system.acceptance.access.model.AccessModel.Person;
 import io.quorate.system.fault.planted.ArmedAgent;
 import io.quorate.system.fault.planted.agent.Plant;

@@ -1,7 +1,7 @@
 package io.quorate.system.fault.planted.agent;
 
-import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.routing.TenantRoute.GroupShards;
 import io.quorate.storage.data.apply.AppliedProposal;
 import java.nio.file.Path;
 import java.util.List;

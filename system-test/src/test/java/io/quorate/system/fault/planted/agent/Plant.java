@@ -163,7 +163,7 @@ public enum Plant {
   /** Each page of a scan is read at the revision of its own time. */
   PAGE_UNPINNED(
       Server.GATEWAY,
-      new Graft("io.quorate.proto.scan.GroupCursor", "pin", 1, GatewayBugs.PageUnpinned.class)),
+      new Graft("io.quorate.model.scan.GroupCursor", "pin", 1, GatewayBugs.PageUnpinned.class)),
   /** An e-mail address matches a grant although the provider has not verified it. */
   UNVERIFIED_EMAIL(
       Server.GATEWAY, new Graft("issuer.Claims$Found", "counts", 0, AccessBugs.AnyAddress.class)),
@@ -186,7 +186,7 @@ public enum Plant {
   /** Fault: the gateway's routing table is an old one, in which shards live elsewhere. */
   OLD_ROUTE(
       Server.GATEWAY,
-      new Graft("io.quorate.proto.routing.TenantRoute", "groupOf", 1, Faults.OldRoute.class)),
+      new Graft("io.quorate.model.routing.TenantRoute", "groupOf", 1, Faults.OldRoute.class)),
 
   /** Fault: reverts and restores stop between deciding on a batch of writes and sending it. */
   STALLED_BATCH(

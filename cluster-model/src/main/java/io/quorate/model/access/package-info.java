@@ -1,0 +1,2 @@
+/** Authentication and authorization: the pure part that gateway and storage node share. */
+package io.quorate.model.access;

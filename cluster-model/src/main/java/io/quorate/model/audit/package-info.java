@@ -1,0 +1,2 @@
+/** The format of audit log lines, and the verification of their hash chain. */
+package io.quorate.model.audit;

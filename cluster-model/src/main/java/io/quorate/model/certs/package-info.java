@@ -1,0 +1,2 @@
+/** Issuing certificates. Its users need Bouncy Castle, which gateways don't have. */
+package io.quorate.model.certs;

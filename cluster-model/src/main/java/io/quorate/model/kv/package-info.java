@@ -1,0 +1,2 @@
+/** Operations on single keys, before they are routed to a shard. */
+package io.quorate.model.kv;

@@ -1,0 +1,2 @@
+/** Validation and routing of lease requests, for gateways and storage nodes. */
+package io.quorate.model.lease;

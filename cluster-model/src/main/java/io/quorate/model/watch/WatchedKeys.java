@@ -1,0 +1,63 @@
+package io.quorate.model.watch;
+
+import io.quorate.model.routing.RoutingTable;
+import io.quorate.model.routing.ShardLayout;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.ChangeFilter;
+import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.ReadOperation;
+import java.util.Arrays;
+
+/**
+ * The target of a watch: a tenant's key or range, and a filter on its changes. Equal targets share
+ * a broadcast.
+ *
+ * @param end exclusive; empty: no end
+ */
+public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter filter) {
+  public static WatchedKeys ofKey(int tenantId, byte[] key, ChangeFilter filter) {
+    return new WatchedKeys(tenantId, key, Keys.successor(key), filter);
+  }
+
+  public static WatchedKeys ofPrefix(int tenantId, byte[] prefix, ChangeFilter filter) {
+    return new WatchedKeys(tenantId, prefix, KeyPrefix.end(prefix), filter);
+  }
+
+  /** Returns the groups and shards that may hold these keys. */
+  public ShardLayout layout(RoutingTable table) {
+    return table.tenant(tenantId).layout(start, end);
+  }
+
+  /** Rejects a watch that needs more than all nodes of the cluster understand. */
+  public void requireSupported(RoutingTable table) {
+    if (filter.transactions() && !table.hasTransactions()) {
+      throw ErrorCode.OPERATION_UNKNOWN.error(
+          "a watch with transactions needs all storage nodes to be upgraded; finish the upgrade, or watch without it");
+    }
+  }
+
+  public ReadOperation.Changes after(
+      long revision, int[] shards, long epoch, int maxBytes, int waitMs) {
+    return new ReadOperation.Changes(
+        tenantId, shards, epoch, false, revision, start, end, filter, maxBytes, waitMs);
+  }
+
+  public ReadOperation.Changes fromNow(int[] shards, long epoch) {
+    return new ReadOperation.Changes(tenantId, shards, epoch, true, 0, start, end, filter, 0, 0);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof WatchedKeys that
+        && tenantId == that.tenantId
+        && Arrays.equals(start, that.start)
+        && Arrays.equals(end, that.end)
+        && filter.equals(that.filter);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * tenantId + Arrays.hashCode(start)) + Arrays.hashCode(end);
+  }
+}

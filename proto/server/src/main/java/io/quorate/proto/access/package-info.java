@@ -1,2 +1,0 @@
-/** Authentication and authorization: the pure part that gateway and storage node share. */
-package io.quorate.proto.access;

@@ -1,2 +1,0 @@
-/** The format of audit log lines, and the verification of their hash chain. */
-package io.quorate.proto.audit;

@@ -1,2 +1,0 @@
-/** The catalog's key layout and the rules that gateways and storage nodes must agree on. */
-package io.quorate.proto.catalog;

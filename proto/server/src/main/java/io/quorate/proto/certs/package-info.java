@@ -1,2 +1,0 @@
-/** Issuing certificates. Its users need Bouncy Castle, which gateways don't have. */
-package io.quorate.proto.certs;

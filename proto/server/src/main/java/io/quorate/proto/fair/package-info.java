@@ -1,2 +1,0 @@
-/** Fair queueing between tenants. */
-package io.quorate.proto.fair;

@@ -1,8 +1,0 @@
-/**
- * The cluster's health as one round of status requests shows it. Gateways and the controller both
- * judge it here.
- */
-@NullMarked
-package io.quorate.proto.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Settings of a server's own JVM that the launcher's options can't express. */
-@NullMarked
-package io.quorate.proto.jvm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,2 +1,0 @@
-/** Operations on single keys, before they are routed to a shard. */
-package io.quorate.proto.kv;

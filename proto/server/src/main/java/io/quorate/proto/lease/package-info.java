@@ -1,2 +1,0 @@
-/** Validation and routing of lease requests, for gateways and storage nodes. */
-package io.quorate.proto.lease;

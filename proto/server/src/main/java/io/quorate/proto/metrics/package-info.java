@@ -1,2 +1,0 @@
-/** The meters that every server has, and the in-memory history of a process's own metrics. */
-package io.quorate.proto.metrics;

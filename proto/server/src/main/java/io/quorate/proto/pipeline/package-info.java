@@ -1,2 +1,0 @@
-/** Pipelining over slow links: how long a link is, and how many batches travel on it at once. */
-package io.quorate.proto.pipeline;

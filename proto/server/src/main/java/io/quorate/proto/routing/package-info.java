@@ -1,2 +1,0 @@
-/** Routing of a key to its shard and group, for gateways and storage nodes. */
-package io.quorate.proto.routing;

@@ -1,2 +1,0 @@
-/** Scans of a key range over several groups, for gateways and storage nodes. */
-package io.quorate.proto.scan;

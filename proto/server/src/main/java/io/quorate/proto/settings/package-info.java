@@ -1,5 +1,0 @@
-/** Process configuration: one file plus environment variables, typed and strictly validated. */
-@NullMarked
-package io.quorate.proto.settings;
-
-import org.jspecify.annotations.NullMarked;

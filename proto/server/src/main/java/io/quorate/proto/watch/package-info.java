@@ -1,2 +1,0 @@
-/** The targets and positions of watches, for gateways and storage nodes. */
-package io.quorate.proto.watch;

@@ -1,0 +1,2 @@
+/** Fair queueing between tenants. */
+package io.quorate.runtime.fair;
