@@ -6,9 +6,20 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.membership.AddGroupCommand;
+import io.quorate.cli.membership.DrainCommand;
+import io.quorate.cli.membership.MemberCommand;
+import io.quorate.cli.membership.NodeRemoval;
+import io.quorate.cli.membership.RecoverCommand;
+import io.quorate.cli.membership.RejoinCommand;
+import io.quorate.cli.membership.RepairCommand;
+import io.quorate.cli.membership.VotersCommand;
 import io.quorate.cli.output.Colours;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
+import io.quorate.cli.restore.UndoTakeoverCommand;
+import io.quorate.cli.settings.ReloadCommand;
+import io.quorate.cli.settings.SettingsCommand;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.GroupInfo;
@@ -277,7 +288,7 @@ public final class ClusterCommand extends CommandGroup {
           boolean dryRun) {
     Admin admin = options.admin();
     if (!dryRun) {
-      confirmation.ask(shell, removal(node), node);
+      confirmation.ask(shell, NodeRemoval.warning(node), node);
       NodeRemoval.run(shell, admin, node);
     } else if (admin.node(node).replicas() > 0 || isMember(node, admin.groups())) {
       throw CliException.conflict(
@@ -292,12 +303,6 @@ public final class ClusterCommand extends CommandGroup {
     return groups.stream()
         .flatMap(group -> group.members().stream())
         .anyMatch(member -> member.nodeId().equals(node));
-  }
-
-  /** Returns the confirmation warning for the removal of a node. */
-  static String removal(String node) {
-    return "This removes %s from the cluster: the other nodes reject it from then on. If init or join has set up its machine, that machine's gateway stops serving too."
-        .formatted(node);
   }
 
   @Command(

@@ -1,2 +1,2 @@
-/** Cluster administration commands, for staff. */
+/** The command {@code cluster}: health, leaders, moves, restarts and diagnostics. */
 package io.quorate.cli.cluster;

@@ -1,7 +1,7 @@
 package io.quorate.cli.machine;
 
 import io.quorate.cli.Shell;
-import io.quorate.cli.cluster.JobWait;
+import io.quorate.cli.job.JobWait;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;

@@ -1,8 +1,8 @@
 package io.quorate.cli.status;
 
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.backup.LastBackup;
 import io.quorate.cli.cluster.HealthText;
-import io.quorate.cli.cluster.LastBackup;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Colours;

@@ -1,0 +1,113 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.Shell;
+import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.output.Format;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Units;
+import io.quorate.client.admin.ArchiveLoss;
+import io.quorate.client.admin.BackupCondition;
+import io.quorate.client.admin.BackupStatus;
+import io.quorate.client.admin.RestorableRange;
+import io.quorate.client.admin.RestorableTimes;
+import io.quorate.model.access.Principal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints what can be restored: a table of the tenants, the times of a single one, and the problems.
+ */
+final class BackupStatusText {
+  private BackupStatusText() {}
+
+  /** A range, or the gap before one. */
+  private record Period(String from, String to, @Nullable String backupId) {
+    long ms() {
+      return Duration.between(Instant.parse(from), Instant.parse(to)).toMillis();
+    }
+  }
+
+  static void print(Shell shell, ResultOptions options, BackupStatus status) {
+    if (options.format() != null && options.format() != Format.TABLE) {
+      options.print(status, BackupStatus::checkedAt);
+      return;
+    }
+    options.print(tenants(), status.tenants());
+    for (RestorableTimes times : status.tenants()) {
+      if (!times.ranges().isEmpty()) {
+        shell.out().println();
+        options.print(periods(), periods(times.ranges()));
+      }
+    }
+    if (!status.archive()) {
+      shell.say("The archive of changes is off, so only the states of backups can be restored.");
+    }
+    if (!status.complete()) {
+      shell.say("Older backups were not examined in time; run the command again to see more.");
+    }
+    problems(status).forEach(problem -> shell.say("warning: " + problem));
+  }
+
+  static List<String> problems(BackupStatus status) {
+    return Stream.concat(
+            status.backups().stream().map(BackupCondition::problem).filter(Objects::nonNull),
+            status.archiveLosses().stream().map(ArchiveLoss::problem))
+        .toList();
+  }
+
+  private static Table<RestorableTimes> tenants() {
+    return Table.of(RestorableTimes.class)
+        .text(
+            "TENANT",
+            times -> times.tenant().equals(Principal.SYSTEM_TENANT) ? "(cluster)" : times.tenant())
+        .text(
+            "RESTORABLE TO",
+            times -> Objects.requireNonNullElse(times.newestAt(), "no usable backup"))
+        .text("NEWEST BACKUP", RestorableTimes::backupId)
+        .text("GAPS", BackupStatusText::gaps)
+        .text(
+            "KEYS NEEDED",
+            times -> times.keyIds().isEmpty() ? null : String.join(",", times.keyIds()))
+        .text("LAST TEST", times -> test(times.lastTest()));
+  }
+
+  private static @Nullable String gaps(RestorableTimes times) {
+    return times.gaps() == 0
+        ? null
+        : "%s (%s)".formatted(times.gaps(), Units.duration(times.gapMs()));
+  }
+
+  private static @Nullable String test(@Nullable BackupCondition last) {
+    return last == null ? null : last.state().replace('_', ' ') + " " + last.testedAt();
+  }
+
+  private static Table<Period> periods() {
+    return Table.of(Period.class)
+        .text("FROM", Period::from)
+        .text("TO", Period::to)
+        .text("LENGTH", period -> period.ms() == 0 ? null : Units.duration(period.ms()))
+        .text(
+            "RESTORED FROM",
+            period -> Objects.requireNonNullElse(period.backupId(), "nothing: a gap"));
+  }
+
+  /** Ranges that are at most a second apart have no gap between them. */
+  private static List<Period> periods(List<RestorableRange> ranges) {
+    List<Period> periods = new ArrayList<>();
+    for (RestorableRange range : ranges) {
+      if (!periods.isEmpty()) {
+        Period gap = new Period(periods.get(periods.size() - 1).to(), range.from(), null);
+        if (gap.ms() > 1_000) {
+          periods.add(gap);
+        }
+      }
+      periods.add(new Period(range.from(), range.to(), range.backupId()));
+    }
+    return periods;
+  }
+}

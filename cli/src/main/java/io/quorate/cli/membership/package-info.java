@@ -1,0 +1,2 @@
+/** Commands that change the members of groups. */
+package io.quorate.cli.membership;

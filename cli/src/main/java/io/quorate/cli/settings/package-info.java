@@ -1,0 +1,2 @@
+/** Commands that show and reload the servers' settings. */
+package io.quorate.cli.settings;
