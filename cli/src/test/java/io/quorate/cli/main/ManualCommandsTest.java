@@ -25,7 +25,7 @@ class ManualCommandsTest {
   /** A command in a code span, which can wrap, or in a line of a code block. */
   private static final Pattern COMMAND =
       Pattern.compile(
-          "(?m)(?<=`)(?:\\./)?quorate\\s([^`]+)|(?:^ *|\\$\\(|[|&;] )(?:\\./)?quorate (.+)");
+          "(?m)(?<=`)(?:\\./)?quorate\\s([^`]+)|(?:^(?:\\$)? *|\\$\\(|[|&;] )(?:\\./)?quorate (.+)");
 
   static List<Path> pages() throws IOException {
     try (Stream<Path> top = Files.list(Path.of(".."));

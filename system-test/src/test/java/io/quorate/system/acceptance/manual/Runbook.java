@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  *
  * <p>The commands are the lines of the page's {@code sh} blocks. A command that fails fails the
  * test, and a confirmation is given with {@code --yes}. Each command has its own shell, but a
- * command {@code NAME=value} sets a variable for the later ones. Not thread-safe.
+ * command {@code NAME=value} sets a variable for the later ones. A {@code console} block has
+ * commands with their {@linkplain RecordedOutput whole outputs}. Not thread-safe.
  */
 public final class Runbook implements AutoCloseable {
   private static final Pattern HEADING = Pattern.compile("(#+) (.*)");
@@ -54,17 +55,21 @@ public final class Runbook implements AutoCloseable {
 
   private final DevCluster cluster;
   private final List<String> lines = new ArrayList<>();
+  private final List<Path> pages = new ArrayList<>();
   private final Path directory;
   private final Map<String, String> environment;
   private final Map<String, Callable<String>> placeholders = new LinkedHashMap<>();
   private final Map<Pattern, Step> steps = new LinkedHashMap<>();
   private final StringBuilder output = new StringBuilder();
+  private String lastOutput = "";
+  private boolean isRecording;
 
   /** Each page is a path in the checkout, such as {@code docs/operating/OPERATIONS.md}. */
   public Runbook(DevCluster cluster, String... pages) throws Exception {
     this.cluster = cluster;
     Path root = cluster.distribution().root();
     for (String page : pages) {
+      this.pages.add(root.resolve(page));
       lines.addAll(Files.readAllLines(root.resolve(page)));
     }
     directory = Files.createTempDirectory(cluster.data(), "reader");
@@ -117,7 +122,11 @@ public final class Runbook implements AutoCloseable {
       List<String> commands = commands(heading);
       assertThat(commands).as("the commands below \"%s\"", heading).isNotEmpty();
       for (String command : commands) {
-        stepFor(command).run(command);
+        if (command.startsWith(RecordedOutput.PROMPT)) {
+          runRecorded(command.substring(RecordedOutput.PROMPT.length()));
+        } else {
+          stepFor(command).run(command);
+        }
       }
     }
     return output.toString();
@@ -150,7 +159,8 @@ public final class Runbook implements AutoCloseable {
     if (ended.exitCode() == ExitCode.CONFIRMATION_NEEDED) {
       ended = execute(filled.replaceFirst("( +#.*)?$", " --yes"));
     }
-    output.append(ended.out()).append(ended.err());
+    lastOutput = ended.out() + ended.err();
+    output.append(lastOutput);
     return ended;
   }
 
@@ -174,6 +184,29 @@ public final class Runbook implements AutoCloseable {
         });
   }
 
+  /** If a step replaces the command, the page shows the output of that step's last command. */
+  private void runRecorded(String command) throws Exception {
+    isRecording = true;
+    try {
+      stepFor(command).run(command);
+    } finally {
+      isRecording = false;
+    }
+    String shown = lastOutput;
+    for (Map.Entry<String, Callable<String>> placeholder : placeholders.entrySet()) {
+      if (placeholder.getKey().contains("127.0.0.1")) {
+        shown = shown.replace(placeholder.getValue().call(), placeholder.getKey());
+      }
+    }
+    for (Path page : pages) {
+      if (Files.readString(page).contains("\n" + RecordedOutput.PROMPT + command + "\n")) {
+        new RecordedOutput(page, command).assertIs(shown);
+        return;
+      }
+    }
+    throw new AssertionError("a console block must not be indented: " + command);
+  }
+
   private String filled(String command) throws Exception {
     String filled = command;
     for (Map.Entry<String, Callable<String>> placeholder : placeholders.entrySet()) {
@@ -193,12 +226,13 @@ public final class Runbook implements AutoCloseable {
   }
 
   private Command.Ended execute(String command) throws IOException, InterruptedException {
-    if (IN_PROCESS.matcher(command).matches()) {
+    if (!isRecording && IN_PROCESS.matcher(command).matches()) {
       Stream<MatchResult> words = ARGUMENT.matcher(command).results().skip(1);
       List<String> arguments = words.map(word -> word.group().replace("'", "")).toList();
       return Cli.runInProcess(environment, new byte[0], arguments);
     }
-    String script = "cd '" + directory + "'\n" + command;
+    // A terminal shows both streams in the order in which they are written.
+    String script = (isRecording ? "exec 2>&1\n" : "") + "cd '" + directory + "'\n" + command;
     return Command.run(List.of("bash", "-ec", script), environment, Await.PATIENCE);
   }
 
@@ -218,7 +252,7 @@ public final class Runbook implements AutoCloseable {
           break;
         }
         level = level == 0 && found.group(2).equals(heading) ? found.group(1).length() : level;
-      } else if (level > 0 && fence.equals("```sh") && !text.isEmpty()) {
+      } else if (level > 0 && !text.isEmpty() && isCommand(fence, pending + text)) {
         // The indentation of a here-document can matter.
         pending += pending.contains("<<") && !text.equals("EOF") ? line : text;
         if (continues(pending)) {
@@ -230,6 +264,11 @@ public final class Runbook implements AutoCloseable {
       }
     }
     return commands;
+  }
+
+  private static boolean isCommand(String fence, String text) {
+    return fence.equals("```sh")
+        || (fence.equals("```console") && text.startsWith(RecordedOutput.PROMPT));
   }
 
   private static boolean continues(String command) {
