@@ -12,7 +12,7 @@ tests:
           - exp_labels: {severity: warning, job: quorate-nodes, instance: n1}
             exp_annotations:
               summary: 'n1 does not respond'
-              runbook: docs/operating/OPERATIONS.md#a-node-is-lost
+              runbook: docs/operating/NODES.md#a-node-is-lost
   - interval: 1m
     input_series:
       - {series: 'up{job="quorate-nodes",instance="n1"}', values: '0x20'}
@@ -75,7 +75,7 @@ tests:
           - exp_labels: {severity: critical, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves no writes, and only stale reads'
-              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/RECOVERY.md#a-majority-is-lost
   # Another cluster's group of the same name hides nothing.
   - interval: 1m
     input_series:
@@ -88,7 +88,7 @@ tests:
           - exp_labels: {severity: critical, cluster: a, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves no writes, and only stale reads'
-              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/RECOVERY.md#a-majority-is-lost
   # All replicas of g1 are lost. g2 was removed, which n3 has missed.
   - interval: 1m
     input_series:
@@ -112,7 +112,7 @@ tests:
           - exp_labels: {severity: critical, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves no writes, and only stale reads'
-              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/RECOVERY.md#a-majority-is-lost
   # All nodes with g1 are lost; g2 has moved; cluster b was taken down.
   - interval: 1m
     input_series:
@@ -130,7 +130,7 @@ tests:
           - exp_labels: {severity: critical, cluster: a, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves no writes, and only stale reads'
-              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/RECOVERY.md#a-majority-is-lost
   - interval: 1m
     input_series:
       - {series: 'quorate_damage_found_total{file="store",instance="n1"}', values: '0x9 1x10'}
@@ -144,7 +144,7 @@ tests:
           - exp_labels: {severity: warning, file: store, instance: n1}
             exp_annotations:
               summary: 'n1 has found damage in its store files; check its disk and memory'
-              runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
+              runbook: docs/operating/NODES.md#a-replica-is-damaged
   - interval: 1m
     input_series:
       - {series: 'quorate_cluster_replaced{instance="n1"}', values: '0x4 1x5'}
@@ -158,7 +158,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'A rebuild has replaced this cluster, which rejects all writes'
-              runbook: docs/operating/BACKUP.md#the-old-cluster-returns
+              runbook: docs/operating/REBUILD.md#the-old-cluster-returns
   - interval: 1m
     input_series:
       - {series: 'quorate_damaged_tenants{instance="n1"}', values: '0x4 1x5'}
@@ -172,7 +172,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'A recovery has lost shards of tenants, which do not serve'
-              runbook: docs/operating/OPERATIONS.md#a-tenant-has-lost-shards
+              runbook: docs/operating/RECOVERY.md#a-tenant-has-lost-shards
   - interval: 1m
     input_series:
       - {series: 'quorate_failed_replicas{instance="n1"}', values: '1x20'}
@@ -183,7 +183,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'Replicas on n1 have stopped serving'
-              runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
+              runbook: docs/operating/NODES.md#a-replica-is-damaged
   - interval: 1m
     input_series:
       - {series: 'quorate_group_applied_index_total{group="g1",instance="n1"}', values: '500000x40'}
@@ -195,7 +195,7 @@ tests:
           - exp_labels: {severity: warning, group: g1, instance: n2}
             exp_annotations:
               summary: 'The replica of g1 on n2 is far behind'
-              runbook: docs/operating/OPERATIONS.md#what-is-wrong
+              runbook: docs/operating/PERFORMANCE.md#a-replica-lags
   - interval: 1m
     input_series:
       - {series: 'quorate_disk_free_bytes{instance="n1"}', values: '10x20'}
@@ -207,7 +207,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 has less than 15 % of its disk left'
-              runbook: docs/operating/OPERATIONS.md#a-disk-is-full
+              runbook: docs/operating/NODES.md#a-disk-is-full
   - interval: 1m
     input_series:
       - {series: 'quorate_store_disk_free_bytes{instance="n1"}', values: '10x20'}
@@ -219,7 +219,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 has less than 15 % of its disk left'
-              runbook: docs/operating/OPERATIONS.md#a-disk-is-full
+              runbook: docs/operating/NODES.md#a-disk-is-full
   - interval: 1m
     input_series:
       - {series: 'quorate_gateway_requests_total{status="5xx"}', values: '0+10x40'}
@@ -244,7 +244,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'One write in a hundred takes longer than 0.5 s'
-              runbook: docs/operating/OPERATIONS.md#requests-are-slow
+              runbook: docs/operating/PERFORMANCE.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'quorate_log_sync_duration_seconds_bucket{instance="n1",le="0.1"}', values: '0+50x40'}
@@ -257,7 +257,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 takes longer than 0.1 s to write its log to disk'
-              runbook: docs/operating/OPERATIONS.md#requests-are-slow
+              runbook: docs/operating/PERFORMANCE.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'quorate_gateway_queue_refused_total{queue="write"}', values: '0+5x40'}
@@ -268,7 +268,7 @@ tests:
           - exp_labels: {severity: warning, queue: write}
             exp_annotations:
               summary: 'Gateways reject requests: the queue write is full'
-              runbook: docs/operating/OPERATIONS.md#requests-are-slow
+              runbook: docs/operating/PERFORMANCE.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'quorate_memory_rejections_total{instance="n1",use="writes"}', values: '0+5x40'}
@@ -351,7 +351,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'The certificate chain of n1 expires in 23h 45m 0s'
-              runbook: docs/operating/ACCESS.md#renew-certificates
+              runbook: docs/operating/ROTATION.md#renew-certificates
   - interval: 1m
     input_series:
       - {series: 'quorate_tls_files_refused{instance="n1"}', values: '1x20'}
@@ -362,7 +362,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 can''t use its new certificate, and goes on with the old one'
-              runbook: docs/operating/ACCESS.md#renew-certificates
+              runbook: docs/operating/ROTATION.md#renew-certificates
   - interval: 1m
     input_series:
       - {series: 'quorate_job_stalled_seconds{instance="n1"}', values: '0+60x40'}
@@ -511,11 +511,11 @@ tests:
           - exp_labels: {severity: warning, group: g1}
             exp_annotations:
               summary: 'Raft group g1 keeps losing its leader'
-              runbook: docs/operating/OPERATIONS.md#elections-are-frequent
+              runbook: docs/operating/PERFORMANCE.md#elections-are-frequent
           - exp_labels: {severity: warning, group: g3}
             exp_annotations:
               summary: 'Raft group g3 keeps losing its leader'
-              runbook: docs/operating/OPERATIONS.md#elections-are-frequent
+              runbook: docs/operating/PERFORMANCE.md#elections-are-frequent
   # The disk of n1 hangs, and n2 has had a short lack of CPU time.
   - interval: 30s
     input_series:
@@ -529,7 +529,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1, resource: disk}
             exp_annotations:
               summary: 'n1 is impaired: its resource "disk" is slow or blocked'
-              runbook: docs/operating/OPERATIONS.md#a-node-is-impaired
+              runbook: docs/operating/PERFORMANCE.md#a-node-is-impaired
   - interval: 1m
     input_series:
       - {series: 'quorate_snapshot_log_bytes{instance="n1"}', values: '67108864x20'}
@@ -542,7 +542,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1, group: g1}
             exp_annotations:
               summary: 'The Raft log of g1 on n1 has 3GiB'
-              runbook: docs/operating/OPERATIONS.md#a-log-is-large
+              runbook: docs/operating/PERFORMANCE.md#a-log-is-large
   # The gateway gw1 is short of connections and gw2 of watches. The gateway gw3 was full for only three minutes.
   - interval: 1m
     input_series:
@@ -562,8 +562,8 @@ tests:
           - exp_labels: {severity: warning, instance: gw1, resource: connections}
             exp_annotations:
               summary: 'gw1 uses 90% of its limit on connections'
-              runbook: docs/operating/OPERATIONS.md#a-gateway-is-nearly-full
+              runbook: docs/operating/PERFORMANCE.md#a-gateway-is-nearly-full
           - exp_labels: {severity: warning, instance: gw2, resource: watches}
             exp_annotations:
               summary: 'gw2 uses 95% of its limit on watches'
-              runbook: docs/operating/OPERATIONS.md#a-gateway-is-nearly-full
+              runbook: docs/operating/PERFORMANCE.md#a-gateway-is-nearly-full

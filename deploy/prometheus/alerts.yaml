@@ -10,7 +10,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} does not respond'
-          runbook: docs/operating/OPERATIONS.md#a-node-is-lost
+          runbook: docs/operating/NODES.md#a-node-is-lost
       - alert: QuorateClusterDown
         expr: 'sum by (cluster, namespace, job) (up{job=~"quorate.*"}) == 0'
         for: 1m
@@ -50,7 +50,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Raft group {{ $labels.group }} serves no writes, and only stale reads'
-          runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
+          runbook: docs/operating/RECOVERY.md#a-majority-is-lost
       - alert: QuorateFrequentElections
         # An impaired leader's handover counts. Planned transfers don't, so a rolling restart raises no alert.
         expr: 'sum by (cluster, namespace, group) (increase(quorate_group_leader_changes_total{cause=~"election|handover"}[15m])) > 3.5'
@@ -58,14 +58,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Raft group {{ $labels.group }} keeps losing its leader'
-          runbook: docs/operating/OPERATIONS.md#elections-are-frequent
+          runbook: docs/operating/PERFORMANCE.md#elections-are-frequent
       - alert: QuorateServerImpaired
         expr: 'quorate_impaired_seconds > 0'
         for: 30s
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} is impaired: its resource "{{ $labels.resource }}" is slow or blocked'
-          runbook: docs/operating/OPERATIONS.md#a-node-is-impaired
+          runbook: docs/operating/PERFORMANCE.md#a-node-is-impaired
       - alert: QuorateLogLarge
         # The log of a large group can reach 16 times the setting, because it is kept back to the previous snapshot.
         expr: 'quorate_group_log_bytes > ignoring (group) group_left 32 * quorate_snapshot_log_bytes'
@@ -73,7 +73,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The Raft log of {{ $labels.group }} on {{ $labels.instance }} has {{ $value | humanize1024 }}B'
-          runbook: docs/operating/OPERATIONS.md#a-log-is-large
+          runbook: docs/operating/PERFORMANCE.md#a-log-is-large
       - alert: QuorateLinkBroken
         expr: 'quorate_broken_links > 0'
         for: 1m
@@ -87,39 +87,39 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Replicas on {{ $labels.instance }} have stopped serving'
-          runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
+          runbook: docs/operating/NODES.md#a-replica-is-damaged
       - alert: QuorateShardsLost
         expr: 'max by (cluster, namespace) (quorate_damaged_tenants) > 0'
         labels: {severity: critical}
         annotations:
           summary: 'A recovery has lost shards of tenants, which do not serve'
-          runbook: docs/operating/OPERATIONS.md#a-tenant-has-lost-shards
+          runbook: docs/operating/RECOVERY.md#a-tenant-has-lost-shards
       - alert: QuorateClusterReplaced
         expr: 'max by (cluster, namespace) (quorate_cluster_replaced) > 0'
         labels: {severity: critical}
         annotations:
           summary: 'A rebuild has replaced this cluster, which rejects all writes'
-          runbook: docs/operating/BACKUP.md#the-old-cluster-returns
+          runbook: docs/operating/REBUILD.md#the-old-cluster-returns
       - alert: QuorateDamageFound
         expr: 'increase(quorate_damage_found_total[1h]) > 0'
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has found damage in its {{ $labels.file }} files; check its disk and memory'
-          runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
+          runbook: docs/operating/NODES.md#a-replica-is-damaged
       - alert: QuorateReplicaBehind
         expr: 'max by (cluster, namespace, group) (quorate_group_applied_index_total) - on (cluster, namespace, group) group_right quorate_group_applied_index_total > 100000'
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: 'The replica of {{ $labels.group }} on {{ $labels.instance }} is far behind'
-          runbook: docs/operating/OPERATIONS.md#what-is-wrong
+          runbook: docs/operating/PERFORMANCE.md#a-replica-lags
       - alert: QuorateDiskFillsUp
         expr: 'quorate_disk_free_bytes / quorate_disk_total_bytes < 0.15 or quorate_store_disk_free_bytes / quorate_store_disk_total_bytes < 0.15'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has less than 15 % of its disk left'
-          runbook: docs/operating/OPERATIONS.md#a-disk-is-full
+          runbook: docs/operating/NODES.md#a-disk-is-full
       - alert: QuorateErrors
         expr: 'sum by (cluster, namespace) (rate(quorate_gateway_requests_total{status="5xx"}[5m])) / sum by (cluster, namespace) (rate(quorate_gateway_requests_total[5m])) > 0.01'
         for: 5m
@@ -133,21 +133,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'One write in a hundred takes longer than 0.5 s'
-          runbook: docs/operating/OPERATIONS.md#requests-are-slow
+          runbook: docs/operating/PERFORMANCE.md#requests-are-slow
       - alert: QuorateSlowDisk
         expr: 'histogram_quantile(0.99, sum by (cluster, namespace, instance, le) (rate(quorate_log_sync_duration_seconds_bucket[5m]))) > 0.1'
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} takes longer than 0.1 s to write its log to disk'
-          runbook: docs/operating/OPERATIONS.md#requests-are-slow
+          runbook: docs/operating/PERFORMANCE.md#requests-are-slow
       - alert: QuorateRequestsRejected
         expr: 'sum by (cluster, namespace, queue) (rate(quorate_gateway_queue_refused_total[5m])) > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 'Gateways reject requests: the queue {{ $labels.queue }} is full'
-          runbook: docs/operating/OPERATIONS.md#requests-are-slow
+          runbook: docs/operating/PERFORMANCE.md#requests-are-slow
       - alert: QuorateGatewayNearlyFull
         expr: >-
           label_replace(quorate_gateway_connections / quorate_gateway_connections_limit, "resource", "connections", "", "") >= 0.9
@@ -156,7 +156,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit on {{ $labels.resource }}'
-          runbook: docs/operating/OPERATIONS.md#a-gateway-is-nearly-full
+          runbook: docs/operating/PERFORMANCE.md#a-gateway-is-nearly-full
       - alert: QuorateMemoryBudgetFull
         expr: 'rate(quorate_memory_rejections_total{use=~"writes|responses|watches|leases"}[5m]) > 0'
         for: 5m
@@ -212,14 +212,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The certificate chain of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
-          runbook: docs/operating/ACCESS.md#renew-certificates
+          runbook: docs/operating/ROTATION.md#renew-certificates
       - alert: QuorateCertificateRejected
         expr: 'quorate_tls_files_refused == 1'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} can''t use its new certificate, and goes on with the old one'
-          runbook: docs/operating/ACCESS.md#renew-certificates
+          runbook: docs/operating/ROTATION.md#renew-certificates
       - alert: QuorateJobStalled
         expr: 'max by (cluster, namespace) (quorate_job_stalled_seconds) > 1800'
         for: 0m

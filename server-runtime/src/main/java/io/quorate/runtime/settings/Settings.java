@@ -48,7 +48,7 @@ public final class Settings {
               "cluster.master_key_file",
               "File with keys (`openssl rand -base64 32`) for secrets in the catalog, one a line: the"
                   + " first encrypts, all decrypt. The same in all processes. To change it, see"
-                  + " docs/operating/ACCESS.md. Read again when it changes"),
+                  + " docs/operating/ROTATION.md. Read again when it changes"),
           Setting.secret("cluster.master_key", "The master key itself, instead of a file"),
           Setting.secret(
               "cluster.master_key_command",

@@ -16,7 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Removes from a response what docs/ETCD.md lists as different, so that the rest can be compared.
+ * Removes from a response what docs/reference/ETCD-DIFFERENCES.md lists as different, so that the
+ * rest can be compared.
  */
 final class Differences {
   private Differences() {}

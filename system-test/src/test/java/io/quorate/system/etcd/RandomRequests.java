@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Seeded requests over a few keys and leases, valid and invalid, in etcd's numbering of revisions.
- * It leaves out the cases that docs/ETCD.md lists as different.
+ * It leaves out the cases that docs/reference/ETCD-DIFFERENCES.md lists as different.
  */
 final class RandomRequests {
   private static final ByteString FROM_KEY = ByteString.copyFrom(new byte[1]);

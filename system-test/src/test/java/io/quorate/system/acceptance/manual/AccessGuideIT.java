@@ -16,7 +16,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs docs/operating/ACCESS.md and SSO.md on one node, with an OpenID Connect issuer on loopback.
+ * Runs docs/operating/ACCESS.md, ROTATION.md and SSO.md on one node, with an OpenID Connect issuer
+ * on loopback.
  */
 @LongTest
 final class AccessGuideIT {
@@ -29,7 +30,11 @@ final class AccessGuideIT {
     try (TestIssuer issuer = new TestIssuer(vertx);
         DevCluster cluster = start(issuer);
         Runbook runbook =
-            new Runbook(cluster, "docs/operating/ACCESS.md", "docs/operating/SSO.md")) {
+            new Runbook(
+                cluster,
+                "docs/operating/ACCESS.md",
+                "docs/operating/ROTATION.md",
+                "docs/operating/SSO.md")) {
       runbook.replace("https://login.example.com/realms/corp", issuer::url);
       Files.writeString(runbook.directory().resolve("provider.jwt"), token(issuer));
       assertThat(runbook.run("Sign in with OpenID Connect"))

@@ -18,36 +18,39 @@ import org.junit.jupiter.api.Test;
 /** docs/reference/ALERTS.md lists each finding and each alert beside its section of the manual. */
 final class AlertsPageTest {
   private static final String RUNBOOK = "docs/operating/OPERATIONS.md#";
+  private static final String PERFORMANCE = "docs/operating/PERFORMANCE.md#";
+  private static final String NODES = "docs/operating/NODES.md#";
+  private static final String RECOVERY = "docs/operating/RECOVERY.md#";
 
   /** Patterns of findings' codes, with their sections. Any other code gets the general section. */
   private static final List<Map.Entry<String, String>> SECTIONS =
       List.of(
-          entry("cluster_replaced|takeover_.*", "docs/operating/BACKUP.md#the-old-cluster-returns"),
+          entry(
+              "cluster_replaced|takeover_.*", "docs/operating/REBUILD.md#the-old-cluster-returns"),
           entry("(backup|archive|restore)_.*|tenant_paused", "docs/operating/BACKUP.md#findings"),
-          entry("recovery_file_.*", "docs/operating/BACKUP.md#rebuild-from-the-recovery-file"),
+          entry("recovery_file_.*", "docs/operating/REBUILD.md#keep-the-recovery-file-current"),
           entry("machine_removed|admission_relaxed", "docs/operating/ACCESS.md#remove-a-machine"),
-          entry("certificate_.*", "docs/operating/ACCESS.md#renew-certificates"),
+          entry("certificate_.*", "docs/operating/ROTATION.md#renew-certificates"),
           entry("secrets_.*", "docs/operating/ACCESS.md#replace-the-secrets"),
-          entry("long_revisions", "docs/operating/UPGRADING.md#long-revisions"),
+          entry("long_revisions", "docs/operating/OLD-RELEASES.md#long-revisions"),
           entry("settings_differ", "docs/reference/CLUSTER.md#settings-that-all-nodes-share"),
           entry("settings_rejected", "docs/reference/SETTINGS.md#reload"),
           entry("erasure_overdue", "SECURITY.md#erasure-of-purged-data"),
           entry("catalog_stale", RUNBOOK + "a-catalog-is-stale"),
           entry("clock_.*", RUNBOOK + "a-clock-is-wrong"),
-          entry("disk_.*", RUNBOOK + "a-disk-is-full"),
-          entry("frequent_elections", RUNBOOK + "elections-are-frequent"),
-          entry("gateway_nearly_full", RUNBOOK + "a-gateway-is-nearly-full"),
-          entry("slow_.*|cpu_starved|packet_loss|log_blocked", RUNBOOK + "a-node-is-impaired"),
+          entry("disk_.*", NODES + "a-disk-is-full"),
+          entry("frequent_elections", PERFORMANCE + "elections-are-frequent"),
+          entry("gateway_nearly_full", PERFORMANCE + "a-gateway-is-nearly-full"),
+          entry("slow_.*|cpu_starved|packet_loss|log_blocked", PERFORMANCE + "a-node-is-impaired"),
           entry("job_stalled|controller_.*", RUNBOOK + "a-job-does-not-end"),
           entry("link_broken|peer_unreachable", RUNBOOK + "a-link-is-broken"),
-          entry("no_quorum|transaction_torn", RUNBOOK + "a-majority-is-lost"),
-          entry(
-              "node_unreachable|voter_down|quorum_at_risk|data_dir.*", RUNBOOK + "a-node-is-lost"),
+          entry("no_quorum|transaction_torn", RECOVERY + "a-majority-is-lost"),
+          entry("node_unreachable|voter_down|quorum_at_risk|data_dir.*", NODES + "a-node-is-lost"),
           entry(
               ".*_(damaged|failed|diverged)|(checksum|log|snapshot|vote)_.*",
-              RUNBOOK + "a-replica-is-damaged"),
-          entry(".*_(lagging|stalled|catching_up)", RUNBOOK + "a-replica-lags"),
-          entry("shards_lost", RUNBOOK + "a-tenant-has-lost-shards"),
+              NODES + "a-replica-is-damaged"),
+          entry(".*_(lagging|stalled|catching_up)", PERFORMANCE + "a-replica-lags"),
+          entry("shards_lost", RECOVERY + "a-tenant-has-lost-shards"),
           entry("locks_stuck", RUNBOOK + "keys-stay-locked"));
 
   private record Row(List<String> findings, List<String> alerts) {}

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs docs/operating/BACKUP.md on one node. {@link ClusterRebuildIT} runs its restore of a
- * cluster.
+ * Runs docs/operating/BACKUP.md, RESTORE.md and REBUILD.md on one node. {@link ClusterRebuildIT}
+ * runs the restore of a cluster.
  */
 @LongTest
 final class BackupGuideIT {
@@ -19,7 +19,12 @@ final class BackupGuideIT {
     Map<String, String> archive = Map.of("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "1000");
     DevCluster.Options options = new DevCluster.Options(1, 2, archive, false);
     try (DevCluster cluster = DevCluster.start("backup-guide", options.forBusyMachine());
-        Runbook runbook = new Runbook(cluster, "docs/operating/BACKUP.md")) {
+        Runbook runbook =
+            new Runbook(
+                cluster,
+                "docs/operating/BACKUP.md",
+                "docs/operating/RESTORE.md",
+                "docs/operating/REBUILD.md")) {
       runbook.replace(" BACKUP", () -> " " + newestBackup(runbook, "default"));
       runbook.replace("CLUSTER_BACKUP", () -> newestBackup(runbook, "system"));
       runbook.replace("2026-12-31T14:05:00Z", () -> Instant.now().toString());
@@ -29,11 +34,12 @@ final class BackupGuideIT {
       runbook.instead("job list", list -> runbook.await(list + " | grep 'Test a backup'", " ok "));
       runbook.command("quorate kv put greeting hello");
 
-      assertThat(runbook.run("Practise on one machine")).contains("is intact");
-      runbook.run("Set up a store", "Back up", "Schedule backups", "Test a backup");
+      runbook.run("Practise on one machine", "Set up a store", "Make a backup", "Schedule backups");
+      assertThat(runbook.run("Test a backup")).contains("is intact");
+      runbook.run("See what can be restored");
 
       runbook.command("quorate kv put users/later value");
-      runbook.run("Restore a tenant");
+      runbook.run("Restore into a new tenant", "Restore in place");
       assertThat(runbook.command("quorate kv scan")).contains("greeting").doesNotContain("later");
 
       assertThat(runbook.run("Download and upload a backup")).contains("upload-");

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The section "Rebuild a lost cluster" of docs/operating/BACKUP.md, with S3 and an archive. */
+/** The section "Restore the cluster" of docs/operating/REBUILD.md, with S3 and an archive. */
 @LongTest
 final class ClusterRebuildIT {
-  private static final String PAGE = "docs/operating/BACKUP.md";
+  private static final String PAGE = "docs/operating/REBUILD.md";
 
   /** The only copy is in a bucket; the next cluster has other nodes and groups. */
   @Test

@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.ExitCode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.BackgroundCommand;
 import io.quorate.system.harness.Cli;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs docs/using/CONFIGURE.md with a real nginx, and with a history window of seconds. */
+/**
+ * Runs docs/using/CONFIGURE.md and DELIVERY.md with a real nginx, and with a history window of
+ * seconds.
+ */
 @SlowTest
 @Tag(Suite.MANUAL)
 final class ConfigureGuideIT {
@@ -58,17 +62,22 @@ final class ConfigureGuideIT {
       reader.run("Undo it");
       Await.untilTrue("the deleted file is back", () -> Files.exists(live.resolve("gzip.conf")));
       assertThat(live.resolve("site.conf")).hasContent(good);
-      reader.run("Deliver a change in stages", "Set environment variables", "Run it in production");
+      reader.run("Start an instance", "A change is halted");
+      stopBackground();
+      reader.run("Set environment variables", "Run it in production");
     }
   }
 
   private Runbook reader(DevCluster cluster) throws Exception {
-    Runbook reader = new Runbook(cluster, "docs/using/CONFIGURE.md");
+    Runbook reader = new Runbook(cluster, "docs/using/CONFIGURE.md", "docs/using/DELIVERY.md");
     String address = "127.0.0.1:" + ReservedPort.next();
     reader.replace("127.0.0.1:8000", () -> address);
     reader.instead(" &$", command -> background.add(reader.start(command)));
     reader.instead("^kill %quorate;", command -> background.remove(background.size() - 1).close());
-    reader.instead("^kill %quorate ", command -> stopBackground());
+    reader.instead("^kill %quorate ", theReaderContinuesWithTheDelivery -> {});
+    reader.instead(
+        " --wait$",
+        push -> assertThat(reader.attempt(push).exitCode()).isEqualTo(ExitCode.DEGRADED));
     // A reload takes a moment.
     reader.instead(
         "^(curl|quorate kv delivery) ",

@@ -27,16 +27,11 @@ final class EtcdGuideIT {
   void everyCommandWorks() throws Exception {
     List.of("etcd", "etcdctl", "openssl").forEach(Programs::assume);
     try (EtcdCluster etcd = startWithOneNode("etcd-guide");
-        Runbook guide = new Runbook(etcd.cluster(), "docs/ETCD.md");
+        Runbook guide = new Runbook(etcd.cluster(), "docs/ETCD.md", "docs/using/ETCD-MOVE.md");
         OldEtcd old = new OldEtcd(guide.directory().resolve("old"))) {
       assertThat(guide.sections())
           .containsExactly(
-              "Try it",
-              "Create a tenant",
-              "Sign in",
-              "Connect Kamaji",
-              "Connect Patroni",
-              "Move from etcd");
+              "Try it", "Create a tenant", "Sign in", "Connect Patroni", "Move from etcd");
       // The cluster was started by this command, on free ports.
       guide.instead("quorate dev --detach --etcd", started -> {});
       guide.instead(
@@ -68,7 +63,7 @@ final class EtcdGuideIT {
   void bothWaysToConnectKamajiWork() throws Exception {
     Programs.assume("openssl");
     try (EtcdCluster etcd = startWithOneNode("kamaji-guide");
-        Runbook guide = new Runbook(etcd.cluster(), "docs/ETCD.md")) {
+        Runbook guide = new Runbook(etcd.cluster(), "docs/operating/KAMAJI.md")) {
       guide.command(NEW_AUTHORITY);
       guide.run("All planes in one tenant");
 

@@ -56,7 +56,7 @@ final class KeyRotation {
     assertThat(keys()).hasSize(before + 1);
   }
 
-  /** As docs/operating/ACCESS.md describes it; here all processes share one file. */
+  /** As docs/operating/ROTATION.md describes it; here all processes share one file. */
   private void replaceMasterKey() throws Exception {
     Path file = cluster.data().resolve("master.key");
     String old = Files.readString(file).strip();
