@@ -81,7 +81,10 @@ public final class AsyncKv {
     return transport.send(
         call,
         ResponseDecoder.of(SingleKey::written),
-        () -> NodeOperations.put(key.clone(), value, options, call.requestId()));
+        () ->
+            NodeOperations.put(
+                ClientOperation.put(key, value, options.lifetime()).when(options.condition()),
+                call.requestId()));
   }
 
   public CompletableFuture<Boolean> delete(String key) {
@@ -95,7 +98,7 @@ public final class AsyncKv {
     return transport.send(
         call,
         deleted.orIfAbsent(false),
-        () -> NodeOperations.delete(key.clone(), condition, call.requestId()));
+        () -> NodeOperations.delete(ClientOperation.delete(key).when(condition), call.requestId()));
   }
 
   public CompletableFuture<Counted> increment(String key, long by) {
@@ -113,7 +116,9 @@ public final class AsyncKv {
     return transport.send(
         call,
         ResponseDecoder.of(SingleKey::counted),
-        () -> NodeOperations.increment(key.clone(), by, condition, call.requestId()));
+        () ->
+            NodeOperations.increment(
+                ClientOperation.increment(key, by).when(condition), call.requestId()));
   }
 
   public CompletableFuture<WriteResult> append(String key, byte[] suffix) {
@@ -131,7 +136,9 @@ public final class AsyncKv {
     return transport.send(
         call,
         ResponseDecoder.of(SingleKey::written),
-        () -> NodeOperations.append(key.clone(), suffix, condition, call.requestId()));
+        () ->
+            NodeOperations.append(
+                ClientOperation.append(key, suffix).when(condition), call.requestId()));
   }
 
   public CompletableFuture<WriteResult> expire(String key, Duration ttl) {
@@ -166,7 +173,9 @@ public final class AsyncKv {
     return transport.send(
         call,
         ResponseDecoder.of(SingleKey::written),
-        () -> NodeOperations.expire(key.clone(), ttlMs, condition, call.requestId()));
+        () ->
+            NodeOperations.expire(
+                ClientOperation.expire(key, ttlMs).when(condition), call.requestId()));
   }
 
   public CompletableFuture<Optional<Entry.End>> ttl(String key) {
@@ -311,7 +320,7 @@ public final class AsyncKv {
   private CompletableFuture<List<BatchResult>> send(Batch batch, HttpCall.Effect effect) {
     Direct direct = transport.direct();
     Routes routes = direct == null ? null : direct.routes();
-    List<int[]> split = routes == null ? null : DirectBatch.split(batch.messages(), routes);
+    List<int[]> split = routes == null ? null : DirectBatch.split(batch.operations(), routes);
     return split != null && split.size() > 1
         ? DirectBatch.send(batch, split, part -> sendWhole(part, effect))
         : sendWhole(batch, effect);
@@ -326,7 +335,7 @@ public final class AsyncKv {
     return transport.send(
         sent,
         results.ifAfterUnknown(batch.afterUnknown()),
-        () -> NodeOperations.batch(batch.messages(), sent.requestId()));
+        () -> NodeOperations.batch(batch.operations(), sent.requestId()));
   }
 
   private static byte[] bytes(String key) {

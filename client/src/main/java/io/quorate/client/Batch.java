@@ -1,21 +1,14 @@
 package io.quorate.client;
 
-import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
-import io.quorate.v1.BatchOperation;
-import io.quorate.v1.DeleteRequest;
-import io.quorate.v1.GetRequest;
-import io.quorate.v1.PutRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Independent operations that are sent in one request. Each succeeds or fails separately.
@@ -33,8 +26,7 @@ public final class Batch {
   /** The maximum size of a put, with a TTL and a lease, excluding its key and value. */
   private static final long MAX_PUT_OVERHEAD = 128;
 
-  /** An operation as JSON for gateways, and as protobuf for storage nodes (null if unsupported). */
-  private record Encoded(byte[] json, @Nullable BatchOperation message) {}
+  private record Encoded(ClientOperation operation, byte[] json) {}
 
   private final List<Encoded> operations = new ArrayList<>();
   private int jsonBytes;
@@ -62,20 +54,11 @@ public final class Batch {
   }
 
   public Batch put(byte[] key, byte[] value, PutOptions options) {
-    ByteSink json = start("put", key);
-    json.write(ascii(",\"value\":"));
-    JsonBytes.writeBounded(json, value);
-    PutRequest.Builder put = NodeMessages.put(key, value, options, "");
-    return add(
-        json,
-        options.condition(),
-        Operations.members(options.lifetime()),
-        put == null ? null : BatchOperation.newBuilder().setPut(put));
+    return add(ClientOperation.put(key, value, options.lifetime()).when(options.condition()));
   }
 
   public Batch get(byte[] key) {
-    GetRequest.Builder get = GetRequest.newBuilder().setKey(ByteString.copyFrom(key));
-    return add(start("get", key), Condition.ALWAYS, "", BatchOperation.newBuilder().setGet(get));
+    return add(ClientOperation.get(key, false));
   }
 
   public Batch delete(byte[] key) {
@@ -83,12 +66,7 @@ public final class Batch {
   }
 
   public Batch delete(byte[] key, Condition condition) {
-    DeleteRequest.Builder delete = NodeMessages.delete(key, condition, "");
-    return add(
-        start("delete", key),
-        condition,
-        "",
-        delete == null ? null : BatchOperation.newBuilder().setDelete(delete));
+    return add(ClientOperation.delete(key).when(condition));
   }
 
   public Batch increment(byte[] key, long by) {
@@ -100,13 +78,7 @@ public final class Batch {
    * revision.
    */
   public Batch increment(byte[] key, long by, Condition condition) {
-    BatchOperation.Builder message = BatchOperation.newBuilder();
-    message
-        .getIncrementBuilder()
-        .setKey(ByteString.copyFrom(key))
-        .setBy(by)
-        .setCondition(ofOneRevision(condition));
-    return add(start("increment", key), condition, ",\"by\":" + by, message);
+    return add(ClientOperation.increment(key, by).when(condition));
   }
 
   public Batch append(byte[] key, byte[] suffix) {
@@ -115,16 +87,7 @@ public final class Batch {
 
   /** Adds an append. Its condition can have one revision. */
   public Batch append(byte[] key, byte[] suffix, Condition condition) {
-    BatchOperation.Builder message = BatchOperation.newBuilder();
-    message
-        .getAppendBuilder()
-        .setKey(ByteString.copyFrom(key))
-        .setValue(ByteString.copyFrom(suffix))
-        .setCondition(ofOneRevision(condition));
-    ByteSink json = start("append", key);
-    json.write(ascii(",\"value\":"));
-    JsonBytes.writeBounded(json, suffix);
-    return add(json, condition, "", message);
+    return add(ClientOperation.append(key, suffix).when(condition));
   }
 
   public Batch expire(byte[] key, Duration ttl) {
@@ -133,7 +96,7 @@ public final class Batch {
 
   /** Sets a key's TTL, as {@link Kv#expire(byte[], Duration, Condition)} does. */
   public Batch expire(byte[] key, Duration ttl, Condition condition) {
-    return changeTtl("expire", key, Lifetime.checkTtl(ttl.toMillis()), condition);
+    return add(ClientOperation.expire(key, Lifetime.checkTtl(ttl.toMillis())).when(condition));
   }
 
   public Batch persist(byte[] key) {
@@ -142,34 +105,12 @@ public final class Batch {
 
   /** Removes a key's TTL, as {@link Kv#persist(byte[], Condition)} does. */
   public Batch persist(byte[] key, Condition condition) {
-    return changeTtl("persist", key, 0, condition);
-  }
-
-  private Batch changeTtl(String name, byte[] key, long ttlMs, Condition condition) {
-    return add(
-        start(name, key),
-        condition,
-        Operations.members(Lifetime.ofTtl(ttlMs)),
-        BatchOperation.newBuilder()
-            .setExpire(NodeMessages.expire(key, ttlMs).setCondition(ofOneRevision(condition))));
-  }
-
-  private static io.quorate.v1.Condition.Builder ofOneRevision(Condition condition) {
-    if (!NodeMessages.isSupported(condition)) {
-      throw new IllegalArgumentException(
-          "an increment, append, expire or persist can require only one revision");
-    }
-    return NodeMessages.condition(condition);
+    return add(ClientOperation.expire(key, 0).when(condition));
   }
 
   /** Whether it has increments, appends or changes of TTLs, which must never be applied twice. */
   boolean hasUpdates() {
-    return operations.stream()
-        .map(Encoded::message)
-        .anyMatch(
-            message ->
-                message != null
-                    && (message.hasIncrement() || message.hasAppend() || message.hasExpire()));
+    return operations.stream().anyMatch(one -> one.operation().kind().isUpdate());
   }
 
   /** Whether another put of that key and value would keep the batch within the server's limits. */
@@ -182,7 +123,7 @@ public final class Batch {
 
   private boolean fitsExactly(byte[] key, byte[] value) {
     ByteSink probe = new ByteSink(key.length + value.length + 64);
-    JsonBytes.write(probe, key);
+    JsonBytes.writeBounded(probe, key);
     JsonBytes.writeBounded(probe, value);
     return bytes() + MAX_PUT_OVERHEAD + probe.size() <= Limits.MAX_REQUEST_BYTES;
   }
@@ -196,28 +137,18 @@ public final class Batch {
     return part;
   }
 
-  /** The operations as protobuf; empty if storage nodes do not support one of them. */
-  List<BatchOperation> messages() {
-    List<BatchOperation> messages = new ArrayList<>();
-    for (Encoded operation : operations) {
-      if (operation.message() == null) {
-        return List.of();
-      }
-      messages.add(operation.message());
-    }
-    return messages;
+  List<ClientOperation> operations() {
+    return operations.stream().map(Encoded::operation).toList();
   }
 
   /** Corrects the results of a retry: an earlier attempt may have applied a rejected write. */
   UnaryOperator<List<BatchResult>> afterUnknown() {
-    List<Encoded> sent = List.copyOf(operations);
+    List<ClientOperation> sent = operations();
     return results -> {
       List<BatchResult> corrected = new ArrayList<>(results);
       for (int i = 0; i < results.size(); i++) {
-        BatchOperation message = sent.get(i).message();
-        boolean isWrite = message == null || !message.hasGet();
         ErrorCode code = results.get(i).error();
-        if (isWrite && code != null && code.precedesDeduplication()) {
+        if (sent.get(i).kind().writes() && code != null && code.precedesDeduplication()) {
           String detail = FailedAttempt.unknown(code.code(), null).detail();
           corrected.set(i, NodeMessages.refused(ErrorCode.OUTCOME_UNKNOWN, detail, 0));
         }
@@ -239,27 +170,12 @@ public final class Batch {
     return body;
   }
 
-  private static ByteSink start(String name, byte[] key) {
-    ByteSink json = new ByteSink(256);
-    json.write(ascii("{\"" + name + "\":{\"key\":"));
-    JsonBytes.write(json, key);
-    return json;
-  }
-
-  private Batch add(
-      ByteSink json,
-      Condition condition,
-      String members,
-      BatchOperation.@Nullable Builder message) {
-    if (condition instanceof Condition.Absent) {
-      json.write(ascii(",\"if_absent\":true"));
-    } else if (condition instanceof Condition.Revisions wanted) {
-      json.write(ascii(",\"if_match\":" + Arrays.toString(wanted.revisions())));
-    } else if (condition instanceof Condition.Exists) {
-      throw new IllegalArgumentException("a batch does not support the condition \"exists\"");
+  private Batch add(ClientOperation operation) {
+    if (operation.kind().isUpdate() && !OperationMessages.isSupported(operation.condition())) {
+      throw new IllegalArgumentException(
+          "an increment, append, expire or persist can require only one revision");
     }
-    json.write(ascii(members + "}}"));
-    return add(new Encoded(json.toByteArray(), message == null ? null : message.build()));
+    return add(new Encoded(operation, OperationJson.of(operation)));
   }
 
   private Batch add(Encoded operation) {

@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.ByteString;
+import io.quorate.client.ClientComparison.Target;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
@@ -10,10 +10,8 @@ import io.quorate.proto.op.Compare.Relation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.op.RangeDigest;
-import io.quorate.v1.Compare;
-import io.quorate.v1.TxnRequest;
-import java.util.function.BiConsumer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Builds the comparisons that must hold for a {@link Transaction} to succeed. For an absent key,
@@ -24,10 +22,7 @@ import java.util.function.BiConsumer;
  * QuorateException} and adds nothing.
  */
 public final class Comparisons {
-  private final ByteSink json = new ByteSink(256);
-
-  /** The comparisons as protobuf, for storage nodes. */
-  private final TxnRequest.Builder message = TxnRequest.newBuilder();
+  private final List<ClientComparison> list = new ArrayList<>();
 
   Comparisons() {}
 
@@ -36,7 +31,7 @@ public final class Comparisons {
   }
 
   public Comparisons exists(byte[] key) {
-    return existence(key, true);
+    return add(ClientComparison.existence(key, true));
   }
 
   public Comparisons absent(String key) {
@@ -44,7 +39,7 @@ public final class Comparisons {
   }
 
   public Comparisons absent(byte[] key) {
-    return existence(key, false);
+    return add(ClientComparison.existence(key, false));
   }
 
   /** Requires the key's value to equal the given one. */
@@ -66,10 +61,7 @@ public final class Comparisons {
    */
   public Comparisons value(byte[] key, Relation relation, byte[] value) {
     Keys.checkValue(value.length);
-    start(key, relation, "value").setValue(ByteString.copyFrom(value));
-    JsonBytes.writeBounded(json, value);
-    json.write('}');
-    return this;
+    return add(ClientComparison.value(key, relation, value));
   }
 
   public Comparisons number(String key, Relation relation, long number) {
@@ -81,8 +73,7 @@ public final class Comparisons {
    * counts as 0. The comparison is false for any other value.
    */
   public Comparisons number(byte[] key, Relation relation, long number) {
-    start(key, relation, "number").setNumber(number);
-    return end(Long.toString(number));
+    return add(ClientComparison.of(key, Target.NUMBER, relation, number));
   }
 
   public Comparisons version(String key, Relation relation, long version) {
@@ -91,7 +82,7 @@ public final class Comparisons {
 
   /** Compares the key's version: the number of writes since it was created, starting at 1. */
   public Comparisons version(byte[] key, Relation relation, long version) {
-    return field(key, relation, "version", version, Compare.Builder::setVersion);
+    return add(ClientComparison.of(key, Target.VERSION, relation, version));
   }
 
   public Comparisons createRevision(String key, Relation relation, long revision) {
@@ -100,7 +91,7 @@ public final class Comparisons {
 
   /** Compares the revision that created the key. */
   public Comparisons createRevision(byte[] key, Relation relation, long revision) {
-    return field(key, relation, "create_revision", revision, Compare.Builder::setCreateRevision);
+    return add(ClientComparison.of(key, Target.CREATE_REVISION, relation, revision));
   }
 
   public Comparisons modRevision(String key, Relation relation, long revision) {
@@ -109,7 +100,7 @@ public final class Comparisons {
 
   /** Compares the revision of the key's last write, which is its ETag. */
   public Comparisons modRevision(byte[] key, Relation relation, long revision) {
-    return field(key, relation, "mod_revision", revision, Compare.Builder::setModRevision);
+    return add(ClientComparison.of(key, Target.MOD_REVISION, relation, revision));
   }
 
   public Comparisons lease(String key, Relation relation, long lease) {
@@ -118,7 +109,7 @@ public final class Comparisons {
 
   /** Compares the id of the lease that the key is attached to. */
   public Comparisons lease(byte[] key, Relation relation, long lease) {
-    return field(key, relation, "lease", lease, Compare.Builder::setLease);
+    return add(ClientComparison.of(key, Target.LEASE, relation, lease));
   }
 
   public Comparisons count(String prefix, Relation relation, long count) {
@@ -129,9 +120,7 @@ public final class Comparisons {
    * Compares the number of keys in a range. A transaction's ranges may cover at most 25,000 keys.
    */
   public Comparisons count(KeyRange range, Relation relation, long count) {
-    requireNotNegative(count);
-    start(range, relation, "count").setCount(count);
-    return end(Long.toString(count));
+    return add(ClientComparison.of(range, Target.COUNT, relation, count));
   }
 
   /**
@@ -150,8 +139,7 @@ public final class Comparisons {
     if (relation != Relation.EQUAL && relation != Relation.NOT_EQUAL) {
       throw ErrorCode.COMPARE_INVALID.error("digest can only be compared with = or !=");
     }
-    start(range, relation, "digest").setDigest(digest);
-    return end('"' + RangeDigest.text(digest) + '"');
+    return add(ClientComparison.of(range, Target.DIGEST, relation, digest));
   }
 
   /** Starts the success branch: the operations that run if all comparisons hold. */
@@ -161,92 +149,37 @@ public final class Comparisons {
 
   /** Returns a copy that also requires a condition of a key. */
   Comparisons with(byte[] key, Condition condition) {
-    if (!NodeMessages.isSupported(condition)) {
+    if (!OperationMessages.isSupported(condition)) {
       throw new IllegalArgumentException("a transaction's write can require only one revision");
     }
-    return switch (condition.kind()) {
-      case ALWAYS -> this;
-      case ABSENT -> copy().absent(key);
-      case EXISTS -> copy().exists(key);
-      case REVISIONS ->
-          copy().modRevision(key, Relation.EQUAL, ((Condition.Revisions) condition).revisions()[0]);
-    };
+    return ClientComparison.of(key, condition).map(more -> copy().add(more)).orElse(this);
   }
 
   private Comparisons copy() {
     Comparisons copy = new Comparisons();
-    copy.json.write(json());
-    copy.message.mergeFrom(message.build());
+    copy.list.addAll(list);
     return copy;
   }
 
-  /** The elements of a JSON list. */
-  byte[] json() {
-    return json.toByteArray();
+  List<ClientComparison> list() {
+    return list;
   }
 
-  /** Starts a request for storage nodes with these comparisons. */
-  TxnRequest.Builder request() {
-    return message.clone();
-  }
-
-  private Comparisons field(
-      byte[] key,
-      Relation relation,
-      String field,
-      long number,
-      BiConsumer<Compare.Builder, Long> setter) {
-    requireNotNegative(number);
-    setter.accept(start(key, relation, field), number);
-    return end(Long.toString(number));
-  }
-
-  private static void requireNotNegative(long number) {
-    if (number < 0) {
-      throw new IllegalArgumentException("the number must not be negative: " + number);
+  private Comparisons add(ClientComparison comparison) {
+    boolean isSigned = comparison.target() == Target.NUMBER || comparison.target() == Target.DIGEST;
+    if (comparison.number() < 0 && !isSigned) {
+      throw new IllegalArgumentException("the number must not be negative: " + comparison.number());
     }
-  }
-
-  private Comparisons existence(byte[] key, boolean exists) {
-    start(key, Relation.EQUAL, "exists").setExists(exists);
-    return end(Boolean.toString(exists));
-  }
-
-  private Comparisons end(String literal) {
-    json.write(literal.getBytes(UTF_8));
-    json.write('}');
-    return this;
-  }
-
-  private Compare.Builder start(byte[] key, Relation relation, String field) {
-    open("key", Keys.check(key));
-    return target(relation, field).setKey(ByteString.copyFrom(key));
-  }
-
-  private Compare.Builder start(KeyRange range, Relation relation, String field) {
-    Keys.checkBound(range.end());
-    open("start", Keys.checkBound(range.start()));
-    json.write(",\"end\":".getBytes(UTF_8));
-    JsonBytes.write(json, range.end());
-    return target(relation, field)
-        .setStart(ByteString.copyFrom(range.start()))
-        .setEnd(ByteString.copyFrom(range.end()));
-  }
-
-  private void open(String member, byte[] bytes) {
-    int size = message.getComparesCount();
-    if (size == Limits.MAX_TXN_OPERATIONS) {
+    if (comparison.end() == null) {
+      Keys.check(comparison.key());
+    } else {
+      Keys.checkBound(comparison.end());
+      Keys.checkBound(comparison.key());
+    }
+    if (list.size() == Limits.MAX_TXN_OPERATIONS) {
       throw Operations.tooMany("comparisons");
     }
-    json.write(((size == 0 ? "{\"" : ",{\"") + member + "\":").getBytes(UTF_8));
-    JsonBytes.write(json, bytes);
-  }
-
-  private Compare.Builder target(Relation relation, String field) {
-    if (relation != Relation.EQUAL) {
-      json.write((",\"op\":\"" + relation.symbol() + '"').getBytes(UTF_8));
-    }
-    json.write((",\"" + field + "\":").getBytes(UTF_8));
-    return message.addComparesBuilder().setRelation(Compare.Relation.valueOf(relation.name()));
+    list.add(comparison);
+    return this;
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.proto.error.QuorateException;
-import io.quorate.v1.BatchOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +25,14 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
 
   /**
    * Returns the indexes of each group's operations; null if the routing table lacks the group of a
-   * key, so that the batch must be sent whole.
+   * key, or if an operation needs the gateway, so that the batch must be sent whole.
    */
-  static @Nullable List<int[]> split(List<BatchOperation> operations, Routes routes) {
+  static @Nullable List<int[]> split(List<ClientOperation> operations, Routes routes) {
     Map<String, List<Integer>> byGroup = new TreeMap<>();
     for (int i = 0; i < operations.size(); i++) {
-      String group = routes.groupOf(keyOf(operations.get(i)));
-      if (group == null) {
+      ClientOperation operation = operations.get(i);
+      String group = routes.groupOf(operation.key());
+      if (group == null || !OperationMessages.isSupported(operation.condition())) {
         return null;
       }
       byGroup.computeIfAbsent(group, id -> new ArrayList<>()).add(i);
@@ -40,18 +40,6 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
     return byGroup.values().stream()
         .map(indexes -> indexes.stream().mapToInt(i -> i).toArray())
         .toList();
-  }
-
-  static byte[] keyOf(BatchOperation operation) {
-    return switch (operation.getOperationCase()) {
-      case GET -> operation.getGet().getKey().toByteArray();
-      case PUT -> operation.getPut().getKey().toByteArray();
-      case DELETE -> operation.getDelete().getKey().toByteArray();
-      case INCREMENT -> operation.getIncrement().getKey().toByteArray();
-      case APPEND -> operation.getAppend().getKey().toByteArray();
-      case EXPIRE -> operation.getExpire().getKey().toByteArray();
-      case OPERATION_NOT_SET -> throw new IllegalStateException("an empty operation");
-    };
   }
 
   /** Sends the parts and merges their results. */

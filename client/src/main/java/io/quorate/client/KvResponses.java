@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.client.Operations.Kind;
+import io.quorate.client.ClientOperation.Kind;
 import io.quorate.client.TransactionResult.Deleted;
 import io.quorate.client.TransactionResult.Got;
 import io.quorate.client.TransactionResult.Step;

@@ -1,81 +1,24 @@
 package io.quorate.client;
 
-import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.v1.BatchResponse;
-import io.quorate.v1.DeleteRequest;
-import io.quorate.v1.ExpireRequest;
-import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.TxnGetResult;
 import io.quorate.v1.TxnIncrementResult;
-import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnRangeResult;
-import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.quorate.v1.TxnResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Converts requests and responses to and from kv.proto. Requests equal those that a gateway builds,
- * since deduplication compares a retry with the original. Null means that the messages can't
- * express a request.
- */
+/** Decodes the responses of storage nodes. */
 final class NodeMessages {
   private NodeMessages() {}
-
-  static PutRequest.@Nullable Builder put(
-      byte[] key, byte[] value, PutOptions options, String requestId) {
-    if (!isSupported(options.condition())) {
-      return null;
-    }
-    return PutRequest.newBuilder()
-        .setKey(ByteString.copyFrom(key))
-        .setValue(ByteString.copyFrom(value))
-        .setCondition(condition(options.condition()))
-        .setTtlMs(options.lifetime().ttlMs())
-        .setLease(options.lifetime().leaseId())
-        .setRequestId(requestId);
-  }
-
-  static DeleteRequest.@Nullable Builder delete(byte[] key, Condition condition, String requestId) {
-    if (!isSupported(condition)) {
-      return null;
-    }
-    return DeleteRequest.newBuilder()
-        .setKey(ByteString.copyFrom(key))
-        .setCondition(condition(condition))
-        .setRequestId(requestId);
-  }
-
-  /** A {@code ttlMs} of 0 removes the TTL. */
-  static ExpireRequest.Builder expire(byte[] key, long ttlMs) {
-    ExpireRequest.Builder expire = ExpireRequest.newBuilder().setKey(ByteString.copyFrom(key));
-    return ttlMs == 0 ? expire.setPersist(true) : expire.setTtlMs(ttlMs);
-  }
-
-  /** The protobuf messages support at most one revision in a condition. */
-  static boolean isSupported(Condition condition) {
-    return !(condition instanceof Condition.Revisions wanted && wanted.revisions().length != 1);
-  }
-
-  static io.quorate.v1.Condition.Builder condition(Condition condition) {
-    io.quorate.v1.Condition.Builder message = io.quorate.v1.Condition.newBuilder();
-    return switch (condition.kind()) {
-      case ALWAYS -> message;
-      case ABSENT -> message.setAbsent(true);
-      case EXISTS -> message.setExists(true);
-      case REVISIONS -> message.setModRevision(((Condition.Revisions) condition).revisions()[0]);
-    };
-  }
 
   static KeyValue record(io.quorate.v1.KeyValue kv, boolean hasValue) {
     return new KeyValue(
@@ -117,9 +60,9 @@ final class NodeMessages {
   }
 
   /** Decodes a transaction's result, and checks that it matches the request's operations. */
-  static TransactionResult committed(TxnResponse response, TxnRequest request) {
-    List<TxnOperation> operations =
-        response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
+  static TransactionResult committed(TxnResponse response, Transaction.Parts request) {
+    List<ClientOperation> operations =
+        response.getSucceeded() ? request.success() : request.failure();
     if (operations.size() != response.getResultsCount()) {
       throw unreadable(
           response.getResultsCount() + " results for " + operations.size() + " operations");
@@ -132,35 +75,28 @@ final class NodeMessages {
         response.getSucceeded(), response.getRevision(), steps, response.getTransactionId());
   }
 
-  private static TransactionResult.Step step(TxnResult result, TxnOperation operation) {
+  private static TransactionResult.Step step(TxnResult result, ClientOperation operation) {
     TransactionResult.Step step =
-        switch (operation.getOperationCase()) {
-          case GET ->
-              result.hasGet() ? got(result.getGet(), !operation.getGet().getKeysOnly()) : null;
-          case PUT, APPEND, EXPIRE ->
+        switch (operation.kind()) {
+          case GET -> result.hasGet() ? got(result.getGet(), !operation.withoutValue()) : null;
+          case PUT, APPEND, EXPIRE, PERSIST ->
               result.hasPut() ? new TransactionResult.Wrote(written(result.getPut())) : null;
           case DELETE, DELETE_RANGE ->
               result.hasDelete()
                   ? new TransactionResult.Deleted(result.getDelete().getCount())
                   : null;
           case INCREMENT -> result.hasIncrement() ? counted(result.getIncrement()) : null;
-          case RANGE ->
-              result.hasRange()
-                  ? rows(result.getRange(), !operation.getRange().getKeysOnly())
-                  : null;
-          case CONDITIONAL -> step(result, operation.getConditional().getWrite());
-          case OPERATION_NOT_SET -> null;
+          case RANGE -> result.hasRange() ? rows(result.getRange()) : null;
         };
     if (step == null) {
-      throw unreadable(
-          result.getResultCase() + " as the result of " + operation.getOperationCase());
+      throw unreadable(result.getResultCase() + " as the result of " + operation.kind());
     }
     return step;
   }
 
-  private static TransactionResult.Rows rows(TxnRangeResult range, boolean hasValues) {
+  private static TransactionResult.Rows rows(TxnRangeResult range) {
     return new TransactionResult.Rows(
-        range.getKvsList().stream().map(kv -> record(kv, hasValues)).toList(),
+        range.getKvsList().stream().map(kv -> record(kv, true)).toList(),
         range.getCount(),
         range.getMore());
   }

@@ -3,25 +3,16 @@ package io.quorate.client;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.key.KeyRange;
-import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.op.Keys;
-import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
-import io.quorate.v1.Compare;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
-import io.quorate.v1.TxnDeleteRange;
-import io.quorate.v1.TxnOperation;
-import io.quorate.v1.TxnRange;
-import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for storage nodes; null for a call that needs the gateway. */
@@ -41,46 +32,35 @@ final class NodeOperations {
         Optional.empty());
   }
 
-  static @Nullable DirectCall<?, ?, WriteResult> put(
-      byte[] key, byte[] value, PutOptions options, String requestId) {
-    PutRequest.Builder put = NodeMessages.put(key, value, options, requestId);
-    return put == null
-        ? null
-        : new DirectCall<>(key, PublicMethods.KV_PUT, put.build(), NodeMessages::written, null);
+  static @Nullable DirectCall<?, ?, WriteResult> put(ClientOperation put, String requestId) {
+    if (!OperationMessages.isSupported(put.condition())) {
+      return null;
+    }
+    PutRequest request = OperationMessages.put(put).setRequestId(requestId).build();
+    return new DirectCall<>(put.key(), PublicMethods.KV_PUT, request, NodeMessages::written, null);
   }
 
-  static @Nullable DirectCall<?, ?, Boolean> delete(
-      byte[] key, Condition condition, String requestId) {
-    DeleteRequest.Builder delete = NodeMessages.delete(key, condition, requestId);
-    return delete == null
-        ? null
-        : new DirectCall<>(
-            key, PublicMethods.KV_DELETE, delete.build(), response -> response.getDeleted(), false);
+  static @Nullable DirectCall<?, ?, Boolean> delete(ClientOperation delete, String requestId) {
+    if (!OperationMessages.isSupported(delete.condition())) {
+      return null;
+    }
+    DeleteRequest request = OperationMessages.delete(delete).setRequestId(requestId).build();
+    return new DirectCall<>(
+        delete.key(), PublicMethods.KV_DELETE, request, response -> response.getDeleted(), false);
   }
 
-  static @Nullable DirectCall<?, ?, Counted> increment(
-      byte[] key, long by, Condition condition, String requestId) {
-    TxnOperation.Builder step = TxnOperation.newBuilder();
-    step.getIncrementBuilder().setKey(ByteString.copyFrom(key)).setBy(by);
-    return update(
-        key, condition, step, requestId, result -> NodeMessages.counted(result.getIncrement()));
+  static DirectCall<?, ?, Counted> increment(ClientOperation increment, String requestId) {
+    return update(increment, requestId, result -> NodeMessages.counted(result.getIncrement()));
   }
 
-  static @Nullable DirectCall<?, ?, WriteResult> append(
-      byte[] key, byte[] suffix, Condition condition, String requestId) {
-    TxnOperation.Builder step = TxnOperation.newBuilder();
-    step.getAppendBuilder().setKey(ByteString.copyFrom(key)).setValue(ByteString.copyFrom(suffix));
-    return update(key, condition, step, requestId, result -> NodeMessages.written(result.getPut()));
+  static DirectCall<?, ?, WriteResult> append(ClientOperation append, String requestId) {
+    return update(append, requestId, result -> NodeMessages.written(result.getPut()));
   }
 
-  static DirectCall<?, ?, WriteResult> expire(
-      byte[] key, long ttlMs, Condition condition, String requestId) {
-    ExpireRequest expire =
-        NodeMessages.expire(key, ttlMs)
-            .setCondition(NodeMessages.condition(condition))
-            .setRequestId(requestId)
-            .build();
-    return new DirectCall<>(key, PublicMethods.KV_EXPIRE, expire, NodeMessages::written, null);
+  static DirectCall<?, ?, WriteResult> expire(ClientOperation change, String requestId) {
+    ExpireRequest request = OperationMessages.expire(change).setRequestId(requestId).build();
+    return new DirectCall<>(
+        change.key(), PublicMethods.KV_EXPIRE, request, NodeMessages::written, null);
   }
 
   static DirectCall<?, ?, Optional<Entry.End>> ttl(byte[] key) {
@@ -92,28 +72,21 @@ final class NodeOperations {
         Optional.empty());
   }
 
-  /** A read-modify-write of one key: the same transaction that a gateway builds for it. */
-  private static <T> @Nullable DirectCall<?, ?, T> update(
-      byte[] key,
-      Condition condition,
-      TxnOperation.Builder step,
-      String requestId,
-      Function<TxnResult, T> read) {
-    if (!NodeMessages.isSupported(condition)) {
-      return null;
-    }
-    ByteString bytes = ByteString.copyFrom(key);
-    TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(step).setRequestId(requestId);
-    txn.addFailureBuilder().getGetBuilder().setKey(bytes).setKeysOnly(true);
-    if (condition instanceof Condition.Revisions wanted) {
-      txn.addComparesBuilder().setKey(bytes).setModRevision(wanted.revisions()[0]);
-    } else if (!(condition instanceof Condition.Always)) {
-      txn.addComparesBuilder().setKey(bytes).setExists(condition instanceof Condition.Exists);
-    }
+  /**
+   * A read-modify-write of one key: the same transaction that a gateway builds for it. Its
+   * condition has at most one revision.
+   */
+  private static <T> DirectCall<?, ?, T> update(
+      ClientOperation update, String requestId, Function<TxnResult, T> read) {
+    Transaction.Parts parts =
+        new Transaction.Parts(
+            ClientComparison.of(update.key(), update.condition()).stream().toList(),
+            List.of(update),
+            List.of(ClientOperation.get(update.key(), true)));
     return new DirectCall<>(
-        key,
+        update.key(),
         PublicMethods.KV_TXN,
-        txn.build(),
+        OperationMessages.transaction(parts).setRequestId(requestId).build(),
         response -> read.apply(NodeMessages.updated(response)),
         null);
   }
@@ -121,68 +94,32 @@ final class NodeOperations {
   /** Null if the transaction was built from JSON. */
   static @Nullable DirectCall<?, ?, TransactionResult> commit(
       Transaction transaction, String requestId) {
-    TxnRequest message = transaction.message();
-    if (message == null) {
+    Transaction.Parts parts = transaction.parts();
+    if (parts == null) {
       return null;
     }
-    List<KeyRange> ranges =
-        Stream.concat(
-                message.getComparesList().stream().map(NodeOperations::keysOf),
-                Stream.concat(message.getSuccessList().stream(), message.getFailureList().stream())
-                    .map(NodeOperations::keysOf))
-            .toList();
+    List<KeyRange> ranges = parts.keys();
     return new DirectCall<>(
         routes -> routes.groupOf(ranges),
         PublicMethods.KV_TXN,
-        message.toBuilder().setRequestId(requestId).build(),
-        response -> NodeMessages.committed(response, message),
+        OperationMessages.transaction(parts).setRequestId(requestId).build(),
+        response -> NodeMessages.committed(response, parts),
         null);
-  }
-
-  private static KeyRange keysOf(Compare compare) {
-    return compare.getKey().isEmpty()
-        ? range(compare.getPrefix(), compare.getStart(), compare.getEnd())
-        : only(compare.getKey());
-  }
-
-  private static KeyRange keysOf(TxnOperation operation) {
-    TxnRange read = operation.getRange();
-    TxnDeleteRange deleted = operation.getDeleteRange();
-    return switch (operation.getOperationCase()) {
-      case GET -> only(operation.getGet().getKey());
-      case PUT -> only(operation.getPut().getKey());
-      case DELETE -> only(operation.getDelete().getKey());
-      case INCREMENT -> only(operation.getIncrement().getKey());
-      case APPEND -> only(operation.getAppend().getKey());
-      case EXPIRE -> only(operation.getExpire().getKey());
-      case RANGE -> range(read.getPrefix(), read.getStart(), read.getEnd());
-      case DELETE_RANGE -> range(deleted.getPrefix(), deleted.getStart(), deleted.getEnd());
-      case CONDITIONAL -> keysOf(operation.getConditional().getWrite());
-      case OPERATION_NOT_SET -> throw new IllegalArgumentException("an empty operation");
-    };
-  }
-
-  private static KeyRange only(ByteString key) {
-    byte[] start = key.toByteArray();
-    return new KeyRange(start, Keys.successor(start));
-  }
-
-  private static KeyRange range(ByteString prefix, ByteString start, ByteString end) {
-    return prefix.isEmpty()
-        ? new KeyRange(start.toByteArray(), end.toByteArray())
-        : KeyRange.ofPrefix(prefix.toByteArray());
   }
 
   /** Builds a batch call. All operations must belong to one group. */
   static @Nullable DirectCall<?, ?, List<BatchResult>> batch(
-      List<BatchOperation> operations, String requestId) {
-    if (operations.isEmpty()) {
+      List<ClientOperation> operations, String requestId) {
+    if (operations.isEmpty()
+        || !operations.stream().allMatch(one -> OperationMessages.isSupported(one.condition()))) {
       return null;
     }
+    BatchRequest.Builder request = BatchRequest.newBuilder().setRequestId(requestId);
+    operations.forEach(one -> request.addOperations(OperationMessages.inBatch(one)));
     return new DirectCall<>(
-        DirectBatch.keyOf(operations.get(0)),
+        operations.get(0).key(),
         PublicMethods.KV_BATCH,
-        BatchRequest.newBuilder().addAllOperations(operations).setRequestId(requestId).build(),
+        request.build(),
         response -> NodeMessages.batch(response, operations.size()),
         null);
   }

@@ -1,10 +1,12 @@
 package io.quorate.client;
 
+import io.quorate.client.ClientOperation.Kind;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.v1.TxnRequest;
+import io.quorate.proto.key.KeyRange;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +31,41 @@ import org.jspecify.annotations.Nullable;
  * be committed repeatedly.
  */
 public final class Transaction {
-  private final byte[] body;
-  private final List<Operations.Kind> success;
-  private final List<Operations.Kind> failure;
+  /** What the builders have collected. */
+  record Parts(
+      List<ClientComparison> comparisons,
+      List<ClientOperation> success,
+      List<ClientOperation> failure) {
+    Parts {
+      comparisons = List.copyOf(comparisons);
+      success = List.copyOf(success);
+      failure = List.copyOf(failure);
+    }
 
-  /** The transaction as protobuf, for storage nodes; null if it was built from JSON. */
-  private final @Nullable TxnRequest message;
+    /** The keys that the transaction can touch. */
+    List<KeyRange> keys() {
+      return Stream.concat(
+              comparisons.stream().map(ClientComparison::keys),
+              Stream.concat(success.stream(), failure.stream()).map(ClientOperation::keys))
+          .toList();
+    }
+  }
+
+  private final byte[] body;
+  private final List<Kind> success;
+  private final List<Kind> failure;
+  private final @Nullable Parts parts;
+
+  Transaction(Parts parts) {
+    this.parts = parts;
+    this.body = OperationJson.of(parts);
+    this.success = parts.success().stream().map(ClientOperation::kind).toList();
+    this.failure = parts.failure().stream().map(ClientOperation::kind).toList();
+  }
 
   /** Takes ownership of the body. */
-  Transaction(
-      byte[] body,
-      List<Operations.Kind> success,
-      List<Operations.Kind> failure,
-      @Nullable TxnRequest message) {
-    this.message = message;
+  Transaction(byte[] body, List<Kind> success, List<Kind> failure) {
+    this.parts = null;
     this.body = body;
     this.success = List.copyOf(success);
     this.failure = List.copyOf(failure);
@@ -74,8 +97,9 @@ public final class Transaction {
     return body.clone();
   }
 
-  @Nullable TxnRequest message() {
-    return message;
+  /** Null if the transaction was built from JSON. */
+  @Nullable Parts parts() {
+    return parts;
   }
 
   BodyPublisher publisher() {
@@ -83,14 +107,14 @@ public final class Transaction {
   }
 
   /** The operation types of a branch, which its results must match. */
-  List<Operations.Kind> operations(boolean succeeded) {
+  List<Kind> operations(boolean succeeded) {
     return succeeded ? success : failure;
   }
 
   /** A read-only transaction is as safe to retry as a get. */
   HttpCall.Effect effect() {
-    boolean writes = success.stream().anyMatch(Operations.Kind::writes);
-    return writes || failure.stream().anyMatch(Operations.Kind::writes)
+    boolean writes = success.stream().anyMatch(Kind::writes);
+    return writes || failure.stream().anyMatch(Kind::writes)
         ? HttpCall.Effect.NOT_IDEMPOTENT
         : HttpCall.Effect.NONE;
   }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.quorate.client.Operations.Kind;
+import io.quorate.client.ClientOperation.Kind;
 import io.quorate.proto.file.JsonErrors;
 import io.quorate.proto.op.Limits;
 import java.io.IOException;
@@ -50,7 +50,7 @@ record TransactionJson(JsonParser json) {
     if (json.nextToken() != null) {
       throw here("unexpected text after the transaction");
     }
-    return new Transaction(body, success, failure, null);
+    return new Transaction(body, success, failure);
   }
 
   private List<Kind> operations(String name) throws IOException {

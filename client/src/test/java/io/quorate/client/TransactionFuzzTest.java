@@ -88,8 +88,8 @@ class TransactionFuzzTest {
     }
   }
 
-  private static List<String> names(List<Operations.Kind> kinds) {
-    return kinds.stream().map(Operations.Kind::apiName).toList();
+  private static List<String> names(List<ClientOperation.Kind> kinds) {
+    return kinds.stream().map(ClientOperation.Kind::apiName).toList();
   }
 
   private static List<String> names(JsonNode operations) {

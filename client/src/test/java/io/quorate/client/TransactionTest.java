@@ -115,8 +115,8 @@ class TransactionTest {
     comparisons.exists("b");
     Transaction built = operations.get("a").build();
     assertThat(json(built)).doesNotContain("\"b\"");
-    assertThat(built.message()).isNotNull();
-    assertThat(built.message().getComparesCount()).isEqualTo(1);
+    assertThat(built.parts()).isNotNull();
+    assertThat(OperationMessages.transaction(built.parts()).getComparesCount()).isEqualTo(1);
   }
 
   @Test
@@ -178,11 +178,12 @@ class TransactionTest {
             """);
     Transaction transaction = Transaction.ofJson(json);
     assertThat(transaction.toJson()).isEqualTo(json);
-    assertThat(transaction.operations(true)).containsExactly(Operations.Kind.GET);
+    assertThat(transaction.operations(true)).containsExactly(ClientOperation.Kind.GET);
     assertThat(transaction.operations(false))
-        .containsExactly(Operations.Kind.DELETE_RANGE, Operations.Kind.APPEND);
+        .containsExactly(ClientOperation.Kind.DELETE_RANGE, ClientOperation.Kind.APPEND);
     byte[] built = Transaction.when().exists("k").then().put("k", ODD).build().toJson();
-    assertThat(Transaction.ofJson(built).operations(true)).containsExactly(Operations.Kind.PUT);
+    assertThat(Transaction.ofJson(built).operations(true))
+        .containsExactly(ClientOperation.Kind.PUT);
   }
 
   @ParameterizedTest
