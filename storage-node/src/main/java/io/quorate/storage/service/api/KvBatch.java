@@ -1,6 +1,5 @@
 package io.quorate.storage.service.api;
 
-import com.google.protobuf.ByteString;
 import io.quorate.model.access.Authorizer;
 import io.quorate.model.kv.KeyMessages;
 import io.quorate.model.kv.KeyOperation;
@@ -8,7 +7,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
@@ -98,19 +96,9 @@ final class KvBatch {
   }
 
   private void assign(int index, BatchOperation message) {
-    ByteString written =
-        switch (message.getOperationCase()) {
-          case PUT -> message.getPut().getKey();
-          case DELETE -> message.getDelete().getKey();
-          case INCREMENT -> message.getIncrement().getKey();
-          case APPEND -> message.getAppend().getKey();
-          case EXPIRE -> message.getExpire().getKey();
-          case GET, OPERATION_NOT_SET -> null;
-        };
-    if (written != null) {
-      // A forbidden write fails the whole batch, even if it is also invalid.
-      Authorizer.requireWrite(session.caller(), Keys.check(written.toByteArray()));
-    }
+    // A forbidden write fails the whole batch, even if it is also invalid.
+    KeyMessages.writtenKey(message)
+        .ifPresent(key -> Authorizer.requireWrite(session.caller(), key));
     KeyOperation operation = KeyMessages.operation(message);
     if (operation instanceof KeyOperation.Write write) {
       Operation routed = session.route(write);
