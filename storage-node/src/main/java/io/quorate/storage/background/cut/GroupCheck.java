@@ -27,6 +27,9 @@ import java.util.stream.Collectors;
 record GroupCheck(
     String groupId, long revision, RoundReply verdict, Optional<GroupActivity> activity) {
 
+  /** In place of a tenant's id, for a cut of all keys. */
+  private static final int ALL_TENANTS = 0;
+
   /** Reads only memory. */
   static GroupCheck of(
       String groupId,
@@ -35,6 +38,10 @@ record GroupCheck(
       ConfirmRequest request,
       StuckCommits stuck) {
     int tenantId = request.getTenantId();
+    // A cut can leave tenants out instead of failing: those whose commit is stuck, or, if it is
+    // periodic, all that have changed.
+    boolean leavesOutStuck = request.getMayExclude();
+    boolean leavesOutChanged = request.getMayExcludeBusy();
     long current = machine.position().revision();
     // A transaction can be applied in only some groups while its home group has a record or a
     // stage. The changes are read later, so they include the end of any record that is missing.
@@ -47,27 +54,27 @@ record GroupCheck(
 
     Map<Integer, Long> stuckMs = stuck.among(open);
     Set<Integer> committing = new TreeSet<>(open.keySet());
-    committing.removeAll(request.getMayExclude() ? stuckMs.keySet() : Set.of());
+    committing.removeAll(leavesOutStuck ? stuckMs.keySet() : Set.of());
     committing.addAll(committed);
     Set<Integer> paused = pausedSince(machine, revision, tenantId);
     RoundReply.Builder verdict = RoundReply.newBuilder().putAllStuckTenants(stuckMs);
-    if (isKnown && request.getMayExcludeBusy()) {
+    boolean hasChanged = tenantId == ALL_TENANTS ? current != revision : !written.isEmpty();
+    boolean listsBusyTenants = isKnown && leavesOutChanged;
+    if (listsBusyTenants) {
       verdict.addAllBusyTenants(written).addAllBusyTenants(committing).addAllBusyTenants(paused);
       verdict.addAllBusyGroups(written.isEmpty() && paused.isEmpty() ? Set.of() : Set.of(groupId));
     } else if (!committing.isEmpty()) {
       verdict.addChanged(groupId).setHasTransactions(true);
-    } else if (!isKnown
-        || !paused.isEmpty()
-        || (tenantId == 0 ? current != revision : !written.isEmpty())) {
+    } else if (!isKnown || !paused.isEmpty() || hasChanged) {
       verdict.addChanged(groupId);
     }
-    if (!request.getMayExclude() && !request.getMayExcludeBusy()) {
+    if (!leavesOutStuck && !leavesOutChanged) {
       // No hold ends a pause, so the cut waits for it as for a commit that has just got stuck.
       paused.stream()
           .filter(id -> machine.ownership().pause(id).isActive())
           .forEach(id -> verdict.putStuckTenants(id, 0));
     }
-    Set<Integer> busyPaused = isKnown && request.getMayExcludeBusy() ? paused : Set.of();
+    Set<Integer> busyPaused = listsBusyTenants ? paused : Set.of();
     Optional<GroupActivity> activity =
         Optional.ofNullable(request.getPreviousRevisionsMap().get(groupId))
             .filter(previous -> previous <= revision)
@@ -75,31 +82,27 @@ record GroupCheck(
     return new GroupCheck(groupId, revision, verdict.build(), activity);
   }
 
-  /**
-   * The tenants whose keys may have had only a part of a job's writes.
-   *
-   * @param tenantId 0 for all tenants
-   */
+  /** The tenants whose keys may have had only a part of a job's writes. */
   private static Set<Integer> pausedSince(GroupStateMachine machine, long revision, int tenantId) {
     return machine
         .ownership()
         .pauses()
         .filter(pause -> pause.reachesPast(revision))
         .map(TenantPause::tenantId)
-        .filter(paused -> tenantId == 0 || paused == tenantId)
+        .filter(paused -> tenantId == ALL_TENANTS || paused == tenantId)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** It omits paused tenants, for which holds gain nothing. The cut records them as changed. */
   private static Optional<GroupActivity> activity(
       TenantChanges changes, long previous, Set<Integer> withOpenCommits, Set<Integer> paused) {
-    Set<Integer> changed = new TreeSet<>(changes.withDataAfter(previous, 0));
+    Set<Integer> changed = new TreeSet<>(changes.withDataAfter(previous, ALL_TENANTS));
     changed.removeAll(paused);
     GroupActivity.Builder activity =
         GroupActivity.newBuilder()
             .setSince(HistoryPoint.newBuilder().setRevision(previous))
             .addAllChangedTenants(changed)
-            .addAllCommittingTenants(changes.withCommitsAfter(previous, 0))
+            .addAllCommittingTenants(changes.withCommitsAfter(previous, ALL_TENANTS))
             .addAllCommittingTenants(withOpenCommits);
     return changes.reachesBackTo(previous) ? Optional.of(activity.build()) : Optional.empty();
   }

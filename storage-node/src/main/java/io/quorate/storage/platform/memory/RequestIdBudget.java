@@ -12,14 +12,38 @@ import java.util.concurrent.atomic.AtomicLong;
  * ninths, and many busy tenants get equal shares. What a tenant holds above its share, as after a
  * move, does not lower the shares of the others.
  *
- * <p>The total can therefore exceed the limit. Moves stop at 10/8 of it, shares at 11/8, and all
- * new ids at 12/8, which is three quarters of the JVM's direct memory by default. Thread-safe.
+ * <p>Shares, moves and the guaranteed ids can take the total above the limit, so each of them has a
+ * {@link Ceiling}. Thread-safe.
  */
 public final class RequestIdBudget {
   /** A tenant may have this many ids in a group, unless the node is at its ceiling. */
   public static final int GUARANTEED_IDS = 10_000;
 
+  /**
+   * The total at which one way to add ids ends, in the order in which a growing total meets them.
+   */
+  private enum Ceiling {
+    /** A move may be meant to relieve the node, which often has the source's ids too. */
+    MOVES(1.25),
+
+    /**
+     * Until then, a tenant below its fair share adds ids although others have used up the limit.
+     */
+    SHARES(1.375),
+
+    /** By default, this is three quarters of the JVM's direct memory. */
+    GUARANTEED(1.5);
+
+    final double timesLimit;
+
+    Ceiling(double timesLimit) {
+      this.timesLimit = timesLimit;
+    }
+  }
+
+  /** A tenant may grow while it has less than this many times the bytes that are still free. */
   private static final int SHARE_FACTOR = 8;
+
   private static final long UNKNOWN = -1;
 
   private final long limitBytes;
@@ -49,17 +73,17 @@ public final class RequestIdBudget {
 
   /** Whether a tenant that has this many ids and bytes in a group may add an id. */
   public boolean admits(int tenantId, long idsInGroup, long bytesInGroup) {
-    long used = usedBytes.get();
     if (idsInGroup < GUARANTEED_IDS) {
-      return used < limitBytes + limitBytes / 2;
+      return isBelow(Ceiling.GUARANTEED);
     }
     long bytes = Math.max(bytesInGroup, bytesByTenant.getOrDefault(tenantId, 0L));
-    return bytes < SHARE_FACTOR * (limitBytes - used) || (hasShares() && bytes < share());
+    long freeBytes = limitBytes - usedBytes.get();
+    return bytes < SHARE_FACTOR * freeBytes || (hasShares() && bytes < share());
   }
 
   /** Whether any tenant may exceed its guaranteed ids. */
   public boolean hasShares() {
-    return usedBytes.get() < limitBytes + 3 * limitBytes / 8;
+    return isBelow(Ceiling.SHARES);
   }
 
   /** The dynamic threshold that would hold if no tenant were above it (max-min fairness). */
@@ -82,11 +106,12 @@ public final class RequestIdBudget {
     return SHARE_FACTOR * bytes / (1 + SHARE_FACTOR * tenants);
   }
 
-  /**
-   * Whether a move may copy more ids to this node. A move may exceed the limit by a quarter,
-   * because it may be meant to relieve the node, which often has the source's ids too.
-   */
+  /** Whether a move may copy more ids to this node. */
   public boolean admitsMove() {
-    return usedBytes.get() < limitBytes + limitBytes / 4;
+    return isBelow(Ceiling.MOVES);
+  }
+
+  private boolean isBelow(Ceiling ceiling) {
+    return usedBytes.get() < (long) (ceiling.timesLimit * (double) limitBytes);
   }
 }

@@ -10,7 +10,8 @@ import java.util.List;
  * after another. It uses linear probing, and is in direct memory unless it is tiny.
  *
  * <p>Consecutive ids form a block, of which only the first log index is kept. A slot has 32 bits:
- * the number of the id's block, and 18 bits of its hash. Not thread-safe.
+ * 18 bits of the id's hash, and the number of its block. That number is stored plus one, so that a
+ * used slot is never 0. Not thread-safe.
  */
 final class IndexSegment {
   /** The most ids of a segment, which then takes 16 MiB. */
@@ -86,11 +87,16 @@ final class IndexSegment {
     int slot = firstSlot(hash);
     for (int found = at(slot); found != EMPTY; slot = after(slot), found = at(slot)) {
       if ((found & ~BLOCK_MASK) == tag) {
-        int next = found & BLOCK_MASK;
-        long last = next * blockIds < size ? blockStarts[next] : lastIndex;
-        candidates.add(new RequestIndex.Candidate(blockStarts[next - 1], last));
+        int block = (found & BLOCK_MASK) - 1;
+        candidates.add(new RequestIndex.Candidate(blockStarts[block], endOf(block)));
       }
     }
+  }
+
+  /** The last log index that can have an id of a block. One entry can have ids of two blocks. */
+  private long endOf(int block) {
+    boolean isNewest = (block + 1) * blockIds >= size;
+    return isNewest ? lastIndex : blockStarts[block + 1];
   }
 
   private static int tag(long hash) {
