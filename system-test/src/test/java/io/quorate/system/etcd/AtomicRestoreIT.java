@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients of etcd's API see all of a restore in place or of a large revert, or none of it. */
 @SlowTest
-@Tag(Suite.ETCD)
+@Tag(Suite.MIGRATION)
 class AtomicRestoreIT {
   private static final int SAVED_KEYS = 1_000;
   private static final int CURRENT_KEYS = 12_000;

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * random tenant. The gateway has the smallest buffer, so that it orders the keys in several passes.
  */
 @SlowTest
-@Tag(Suite.ETCD)
+@Tag(Suite.MIGRATION)
 class EtcdSnapshotIT {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
   private static final long[] LEASES = {0, 0, 0, 11, 12, (1L << 62) - 1};

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quorate etcd migrate}, from the etcd on the PATH. */
 @SlowTest
-@Tag(Suite.ETCD)
+@Tag(Suite.MIGRATION)
 final class MigrateIT {
   private static final String SWITCH = "--switch --yes";
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);

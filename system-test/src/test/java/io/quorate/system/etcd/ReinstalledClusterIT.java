@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster is installed again with the same addresses and secrets, beside its old gateway. */
 @SlowTest
-@Tag(Suite.ETCD)
+@Tag(Suite.MIGRATION)
 final class ReinstalledClusterIT {
   private DevCluster cluster;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Locks and elections whose keys get new create revisions while their clients use them. */
 @SlowTest
-@Tag(Suite.ETCD)
+@Tag(Suite.MIGRATION)
 final class RenumberedQueuesIT {
   private static final String ELECTION = "v3electionpb.Election/";
 

@@ -29,6 +29,9 @@ public final class Suite {
   /** The guides and tutorials. */
   public static final String MANUAL = "manual";
 
+  /** The ways from etcd and back to it, and restores beside etcd's clients. */
+  public static final String MIGRATION = "migration";
+
   /** Replication, snapshots, stores and restarts. */
   public static final String RAFT = "raft";
 
