@@ -521,7 +521,7 @@ final class JRaftReplica implements RaftReplica {
   }
 
   boolean scrub(IntConsumer pace) {
-    boolean hadDamagedPosition = node.voting().restoreJoinPosition();
+    boolean hadDamagedPosition = node.restoreJoinPosition();
     return new EntryScrub(node, log, closed::get).run(pace) || hadDamagedPosition;
   }
 

@@ -28,6 +28,7 @@ import com.google.protobuf.Message;
 import io.quorate.storage.data.raft.LeaderChange.Cause;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -57,7 +58,11 @@ final class ReplicaNode extends NodeImpl {
   private final BooleanSupplier stopped;
   private final LongSupplier machineAppliedIndex;
   private final BooleanSupplier snapshotQueued;
+  private final JoinPosition joined;
+  private final JoinPositionWriter joinWriter;
+  private final KnownCommits commits = new KnownCommits();
   private final VotingRules voting;
+  private final LeavingVoterRule leavingVoter = new LeavingVoterRule(this, readLock);
   private final CatchUp catchUp = new CatchUp(System::nanoTime);
   private final JRaftVoteStorage votes;
   private final Election election;
@@ -85,7 +90,9 @@ final class ReplicaNode extends NodeImpl {
       LongSupplier machineAppliedIndex,
       BooleanSupplier snapshotQueued) {
     super(groupId, self);
-    this.voting = new VotingRules(this, readLock, joined);
+    this.joined = joined;
+    this.joinWriter = new JoinPositionWriter(this, readLock, joined);
+    this.voting = new VotingRules(this, readLock, joined, commits);
     this.votes = votes;
     this.election = new Election(this, votes);
     this.fitness = fitness;
@@ -130,6 +137,15 @@ final class ReplicaNode extends NodeImpl {
 
   VotingRules voting() {
     return voting;
+  }
+
+  /** Rewrites the join position's file if it is damaged, and returns whether it was. */
+  boolean restoreJoinPosition() {
+    try {
+      return joined.restore();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the join position was not rewritten", e);
+    }
   }
 
   LeaderChanges leaderChanges() {
@@ -204,7 +220,7 @@ final class ReplicaNode extends NodeImpl {
   public synchronized void join() throws InterruptedException {
     super.join();
     votes.close();
-    voting.close();
+    joined.close();
     InMemoryLog entries = inMemory;
     if (entries != null) {
       entries.close();
@@ -242,7 +258,8 @@ final class ReplicaNode extends NodeImpl {
     Configuration alone = new Configuration(List.of(self));
     synchronized (resetting) {
       try {
-        voting.deleteJoinPosition();
+        // A forced recovery gives up the entries that the survivor lacks.
+        joined.delete();
       } catch (IOException e) {
         LOG.warn("group {} was not recovered yet: can't delete its join position", getGroupId(), e);
         return false;
@@ -302,7 +319,7 @@ final class ReplicaNode extends NodeImpl {
       return jraft.apply(request);
     }
     if (voting.mayVoteFor(request)) {
-      return jraft.apply(voting.forLeavingVoter(request));
+      return jraft.apply(leavingVoter.adjust(request));
     }
     return RpcFactoryHelper.responseFactory()
         .newResponse(
@@ -330,7 +347,7 @@ final class ReplicaNode extends NodeImpl {
   @Override
   public @Nullable Message handleAppendEntriesRequest(
       AppendEntriesRequest request, RpcRequestClosure done) {
-    if (!voting.storeJoinPosition(request)) {
+    if (!joinWriter.admits(request)) {
       return busy("the follower stores its join position");
     }
     if (leader.isOfNewestLeader(request)) {
@@ -367,7 +384,7 @@ final class ReplicaNode extends NodeImpl {
       leaderChanges.heard(term, leaderId, ExtraFields.cause(request), hadLeaderWithin(1));
     }
     leader.heard(request);
-    voting.heard(request);
+    commits.heard(request);
     if (!catchUp.isDone() || RaftMessage.isHeartbeat(request)) {
       catchUp.heard(request.getCommittedIndex(), appliedIndexWhileActive());
     }

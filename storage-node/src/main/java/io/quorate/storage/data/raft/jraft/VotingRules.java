@@ -1,126 +1,72 @@
 package io.quorate.storage.data.raft.jraft;
 
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.storage.LogManager;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rules for elections that JRaft lacks for replicas that join or leave. Thread-safe. */
+/**
+ * The election rules for a replica that has not caught up since it was added.
+ *
+ * <p>Raft protects a committed entry because the voters that acknowledged it reject a candidate
+ * that lacks it. A replica that was deleted and added again has lost those entries, but a voter
+ * with an old configuration still counts its vote. So this replica also compares a log with its
+ * {@link JoinPosition} and with the {@link KnownCommits}. Each method applies that comparison to
+ * one step of an election. Thread-safe.
+ */
 final class VotingRules {
   private static final Logger LOG = LoggerFactory.getLogger(VotingRules.class);
 
   private final NodeImpl node;
   private final Lock readLock;
   private final JoinPosition joined;
-  private final AtomicBoolean isStoring = new AtomicBoolean();
-  private volatile boolean hasJoined;
+  private final KnownCommits commits;
 
-  // Guarded by this.
-  private long leaderTerm;
-  private long commitIndex;
-  // The lowest index at which the leader is known to have an entry of its own term.
-  private long indexInLeaderTerm = Long.MAX_VALUE;
-
-  VotingRules(NodeImpl node, Lock readLock, JoinPosition joined) {
+  VotingRules(NodeImpl node, Lock readLock, JoinPosition joined, KnownCommits commits) {
     this.node = node;
     this.readLock = readLock;
     this.joined = joined;
+    this.commits = commits;
   }
 
   /**
-   * Stores the leader's position while the replica has neither members nor entries. A leader probes
-   * at the end of its log before it sends older entries or a snapshot. Another thread writes, since
-   * the caller is an event loop.
-   *
-   * @return false if the request must be rejected, because the position is not durable yet
+   * Whether JRaft may judge a request for a vote or pre-vote. JRaft compares the candidate's log
+   * with this replica's, which is enough only if this replica has caught up.
    */
-  boolean storeJoinPosition(AppendEntriesRequest request) {
-    if (hasJoined) {
-      return true;
-    }
-    if (isStoring.get()) {
-      return false;
-    }
-    LogId position = new LogId(request.getPrevLogIndex(), request.getPrevLogTerm());
-    if (!isEmpty() || !joined.isBefore(position)) {
-      return true;
-    }
-    if (isStoring.compareAndSet(false, true)) {
-      try {
-        ReplicationExecutor.threads().execute(() -> store(position));
-      } catch (RejectedExecutionException e) {
-        isStoring.set(false);
-        LOG.warn("group {}: no thread can store its join position", node.getGroupId(), e);
-      }
-    }
-    return false;
-  }
-
-  private boolean isEmpty() {
+  boolean mayVoteFor(RequestVoteRequest candidate) {
+    LogId offered = new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm());
     readLock.lock();
     try {
-      if (!node.getNodeState().isActive()) {
-        return false;
-      }
-      hasJoined =
-          !PrivateField.CONFIGURATION.of(node).isEmpty()
-              || PrivateField.LOG.of(node).getLastLogIndex() > 0;
-      return !hasJoined;
+      return knowsMembers() && (mayBeComplete(ownLastEntry()) || mayBeComplete(offered));
     } finally {
       readLock.unlock();
     }
   }
 
-  private void store(LogId position) {
-    try {
-      joined.raiseTo(position);
-    } catch (IOException e) {
-      LOG.warn("group {}: can't store its join position: {}", node.getGroupId(), e.toString());
-    } finally {
-      isStoring.set(false);
-    }
-  }
-
-  /** Rewrites the join position's file if it is damaged, and returns whether it was. */
-  boolean restoreJoinPosition() {
-    try {
-      return joined.restore();
-    } catch (IOException e) {
-      throw new UncheckedIOException("the join position was not rewritten", e);
-    }
-  }
-
-  void close() {
-    joined.close();
-  }
-
-  /** A forced recovery gives up the entries that the survivor lacks. */
-  void deleteJoinPosition() throws IOException {
-    joined.delete();
+  /**
+   * Whether this candidate may count the votes that it gets. A log that lacks committed entries can
+   * end in a configuration with former voters, whose majority protects nothing.
+   */
+  boolean mayLead() {
+    return mayBeComplete(ownLastEntry());
   }
 
   /**
-   * Withdraws the replica's candidacy if its log is before its join position. An only voter asks
-   * nobody, so the one place to stop it is where JRaft stores its vote, under the write lock. The
-   * new term was not stored, and is taken back, since it would depose the leader.
+   * Withdraws the replica's candidacy if its log ends before its join position. An only voter
+   * requests no votes, so {@link #mayLead} can't stop it. The one place to do so is where JRaft
+   * stores its vote, under the write lock. The new term was not stored, and is taken back, because
+   * it would depose the leader.
    *
    * @return whether JRaft must step down instead of storing this vote
    */
   boolean withdraws(PeerId votedFor) {
     if (!votedFor.equals(node.getNodeId().getPeerId())
         || node.getNodeState() != State.STATE_CANDIDATE
-        || joined.isReachedBy(PrivateField.LOG.of(node).getLastLogId(false))) {
+        || joined.isReachedBy(ownLastEntry())) {
       return false;
     }
     LOG.warn(
@@ -130,81 +76,18 @@ final class VotingRules {
     return true;
   }
 
-  /** Records what a leader has committed. After a forced recovery, a later one can have less. */
-  synchronized void heard(AppendEntriesRequest request) {
-    if (request.getTerm() > leaderTerm) {
-      leaderTerm = request.getTerm();
-      commitIndex = 0;
-      indexInLeaderTerm = Long.MAX_VALUE;
-    }
-    if (request.getTerm() == leaderTerm) {
-      commitIndex = Math.max(commitIndex, request.getCommittedIndex());
-      if (request.getPrevLogTerm() == leaderTerm) {
-        indexInLeaderTerm = Math.min(indexInLeaderTerm, request.getPrevLogIndex());
-      }
-    }
+  /** A replica without a configuration has an empty log, so JRaft would accept any candidate. */
+  private boolean knowsMembers() {
+    return !PrivateField.CONFIGURATION.of(node).isEmpty();
   }
 
-  /** Whether a log that ends with this entry can have all entries that are known as committed. */
-  private synchronized boolean mayBeComplete(long lastIndex, long lastTerm) {
-    if (!joined.isReachedBy(new LogId(lastIndex, lastTerm))) {
-      return false;
-    }
-    if (lastTerm > leaderTerm) {
-      return true;
-    }
-    boolean hasCommittedInTerm = commitIndex >= indexInLeaderTerm;
-    return lastIndex >= commitIndex && (lastTerm == leaderTerm || !hasCommittedInTerm);
+  /** The join position outlasts a restart, and the known commits cover the entries after it. */
+  private boolean mayBeComplete(LogId lastEntry) {
+    return joined.isReachedBy(lastEntry)
+        && commits.mayBeIn(lastEntry.getIndex(), lastEntry.getTerm());
   }
 
-  /**
-   * A replica that was deleted and added again has forgotten the entries that it acknowledged, so
-   * its own log does not protect them until it has caught up.
-   */
-  boolean mayVoteFor(RequestVoteRequest candidate) {
-    readLock.lock();
-    try {
-      return !PrivateField.CONFIGURATION.of(node).isEmpty()
-          && (mayLead() || mayBeComplete(candidate.getLastLogIndex(), candidate.getLastLogTerm()));
-    } finally {
-      readLock.unlock();
-    }
-  }
-
-  /** A log that lacks committed entries can end in a configuration with former voters. */
-  boolean mayLead() {
-    LogId last = PrivateField.LOG.of(node).getLastLogId(false);
-    return mayBeComplete(last.getIndex(), last.getTerm());
-  }
-
-  /**
-   * Returns the request that JRaft should judge. A voter whose log ends with its own removal can't
-   * stand, so it must not reject the remaining voters for a shorter log. It only requires the joint
-   * configuration: a candidate with that entry also needs a majority of the new voters, which
-   * protects all later entries.
-   */
-  RequestVoteRequest forLeavingVoter(RequestVoteRequest candidate) {
-    readLock.lock();
-    try {
-      ConfigurationEntry newest = PrivateField.CONFIGURATION.of(node);
-      long index = newest.getId().getIndex();
-      if (newest.contains(node.getNodeId().getPeerId())
-          || index <= PrivateField.APPLIER.of(node).getLastAppliedIndex()) {
-        return candidate;
-      }
-      LogManager log = PrivateField.LOG.of(node);
-      ConfigurationEntry joint = log.getConfiguration(index - 1);
-      LogId offered = new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm());
-      LogId own = log.getLastLogId(false);
-      if (joint.isStable() || offered.compareTo(joint.getId()) < 0 || offered.compareTo(own) >= 0) {
-        return candidate;
-      }
-      return candidate.toBuilder()
-          .setLastLogIndex(own.getIndex())
-          .setLastLogTerm(own.getTerm())
-          .build();
-    } finally {
-      readLock.unlock();
-    }
+  private LogId ownLastEntry() {
+    return PrivateField.LOG.of(node).getLastLogId(false);
   }
 }
