@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  * until it has caught up; then the voters change in one joint consensus.
  *
  * <p>JRaft can add voters directly, but gives up on one that takes longer than an election timeout
- * to load a snapshot, and restarts the transfer. It also loses the replicator of a learner that is
- * promoted within one change, so the learner is removed first; its log stays on its disk.
+ * to load a snapshot, and restarts the transfer. It also rejects a change that turns a learner into
+ * a voter, so the learner is removed first; its log stays on its disk.
  */
 final class MembershipChange {
   private static final long CONNECT_TIMEOUT_MS = 5_000;

@@ -1,6 +1,5 @@
 package io.quorate.storage.data.raft.jraft;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,13 +9,11 @@ import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import io.quorate.storage.data.raft.log.SharedLog;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.Properties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lookups of terms through JRaft's own log manager, for entries that no cache holds. */
@@ -69,27 +66,13 @@ final class LastTermTest {
   }
 
   @Test
+  @ExtendWith(JRaftChecklist.class)
   void theEntryWithoutDataThatServesATermReachesNoReader() {
     startManager();
 
     assertThat(manager.getTerm(11)).isEqualTo(2);
 
     assertThat(Entries.text(manager.getEntry(11))).isEqualTo("entry 11 of term 2");
-  }
-
-  @Test
-  void theChecklistOfInternalsIsForThisVersionOfJRaft() throws IOException {
-    startManager();
-    Properties jraft = new Properties();
-    try (InputStream in =
-        LogManagerImpl.class.getResourceAsStream(
-            "/META-INF/maven/com.alipay.sofa/jraft-core/pom.properties")) {
-      jraft.load(in);
-    }
-
-    assertThat(Path.of("src/main/java/io/quorate/storage/data/raft/jraft/DESIGN.md"))
-        .content(UTF_8)
-        .contains("an upgrade from JRaft " + jraft.getProperty("version") + ".", "`LastTerm`");
   }
 
   @Test

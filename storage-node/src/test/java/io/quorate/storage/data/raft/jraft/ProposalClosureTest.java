@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Which statuses mean that an entry was certainly not appended. */
 class ProposalClosureTest {
@@ -78,6 +79,7 @@ class ProposalClosureTest {
 
   /** The texts are JRaft's: another version must be read again before this test is changed. */
   @Test
+  @ExtendWith(JRaftChecklist.class)
   void jraftSaysSo() throws IOException {
     assertThat(constantsOf(NodeImpl.class)).contains("\0\16" + ProposalClosure.NOT_LEADER_TEXT);
     assertThat(constantsOf(NodeImpl.class))

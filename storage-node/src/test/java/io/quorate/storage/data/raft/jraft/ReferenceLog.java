@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /**
  * What a log is, as simply as can be: the reference that {@link JRaftLogStorage} is compared with.
  */
-final class ReferenceLog implements LogStorage {
+class ReferenceLog implements LogStorage {
   private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
   private long firstIndex = 1;
 

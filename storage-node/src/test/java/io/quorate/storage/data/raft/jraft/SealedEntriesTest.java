@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class SealedEntriesTest {
   private static final LogEntry DATA = Entries.data(7, 3, "hello");
@@ -33,6 +34,7 @@ class SealedEntriesTest {
 
   /** Entries with data are written without its encoder, and read without its decoder. */
   @Test
+  @ExtendWith(JRaftChecklist.class)
   void allEntriesAreInTheEncodingOfJraft() {
     LogEntry empty = Entries.data(Long.MAX_VALUE, 1, "");
     LogEntry without = new LogEntry(EntryType.ENTRY_TYPE_DATA);

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ class SnapshotCompatibilityTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 1 << 20, 1_000_000})
+  @ExtendWith(JRaftChecklist.class)
   void anEarlierFollowerCopiesASnapshotThatAnEarlierReleaseStored(int bytes) throws IOException {
     byte[] content = save(earlier("leader"), 1, bytes);
 
@@ -54,6 +56,7 @@ class SnapshotCompatibilityTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 1 << 20, 1_000_000})
+  @ExtendWith(JRaftChecklist.class)
   void aFollowerCopiesFromAnEarlierLeader(int bytes) throws IOException {
     SnapshotStorage leader = earlier("leader");
     byte[] content = save(leader, 1, bytes);
