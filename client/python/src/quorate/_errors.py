@@ -57,6 +57,10 @@ class LockHeldError(QuorateError):
     """Another client still held the lock at the end of the wait."""
 
 
+class NotElectedError(LockHeldError):
+    """Another candidate still led at the end of the wait."""
+
+
 class LeaseLostError(QuorateError):
     """The lease has ended or may have ended, and with it its keys and locks."""
 
@@ -68,6 +72,8 @@ _BY_CODE: dict[str, type[QuorateError]] = {
     "precondition_failed": PreconditionFailedError,
     "revision_compacted": CompactedError,
     "lock_held": LockHeldError,
+    "not_elected": NotElectedError,
+    "not_a_candidate": LeaseLostError,
     "lease_not_found": LeaseLostError,
     "shard_lost": QuorateError,
     "cluster_replaced": QuorateError,

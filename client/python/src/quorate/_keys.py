@@ -3,21 +3,29 @@
 from collections.abc import Iterable
 from functools import partial
 
+import httpx
+
 from ._encoding import Data, Query, to_bytes, to_duration, to_path
 from ._errors import QuorateError
 from ._lease import BaseLease, to_lease_id
 from ._records import (
     Expiry,
+    Leader,
     Record,
+    Version,
     WriteResult,
     expiry_from_response,
+    leader_from_response,
     record_from_response,
+    version_from_json,
     write_from_response,
 )
 from ._request import Request, once
 from ._scan import AsyncScan
 from ._transaction import Comparison, Operation, TransactionResult, commit
 from ._transport import Transport
+
+_PAGE_VERSIONS = 100
 
 
 class Keys:
@@ -150,6 +158,28 @@ class Keys:
                 raise
             return None
 
+    async def history(self, key: Data, *, limit: int = 100) -> list[Version]:
+        """Lists at most `limit` versions and deletions of a key, newest first."""
+        if limit < 1:
+            raise ValueError(f"limit must be at least 1, not {limit}")
+        versions: list[Version] = []
+        token = None
+        while len(versions) < limit:
+            size = min(limit - len(versions), _PAGE_VERSIONS)
+            request = Request(
+                "GET", "/v1/history", {"key": key, "limit": size, "page_token": token}
+            )
+            page, token = await self._transport.call(request, _history_page)
+            versions += page
+            if not token:
+                break
+        return versions
+
+    async def leader(self, name: str) -> Leader | None:
+        """Returns the leader of an election, or None if it has no candidate."""
+        request = Request("GET", "/v1/elections/" + to_path(name))
+        return await self._transport.call(request, leader_from_response)
+
     async def scan(
         self,
         prefix: Data = "",
@@ -191,6 +221,11 @@ class Keys:
 
 def _path(key: Data) -> str:
     return "/v1/kv/" + to_path(key)
+
+
+def _history_page(response: httpx.Response) -> tuple[list[Version], str | None]:
+    page = response.json()
+    return [version_from_json(item) for item in page["items"]], page.get("next_page_token")
 
 
 def _condition(revision: int | None, absent: bool = False, exists: bool = False) -> dict[str, str]:

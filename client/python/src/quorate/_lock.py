@@ -24,6 +24,8 @@ _PAUSE_SECONDS = 0.1
 class BaseLock(BaseLease):
     """What `Lock` and `AsyncLock` have in common."""
 
+    _QUEUES = "locks"
+
     fencing_token: int
     """Higher than that of every earlier holder. Pass it to the resource that the lock protects."""
 
@@ -35,12 +37,18 @@ class BaseLock(BaseLease):
         """Returns a comparison that makes a transaction succeed only while this lock is held."""
         return compare.create_revision(self._key, "=", self.fencing_token)
 
-    async def _acquire(self, transport: Transport, wait: float | None) -> None:
-        await self._renewal.start(scope=b"locks/{%b}/" % to_bytes(self.name))
+    async def _acquire(
+        self, transport: Transport, wait: float | None, value: bytes | None = None
+    ) -> None:
+        self._transport = transport
+        await self._renewal.start(scope=queue_prefix(self._QUEUES, self.name))
         deadline = math.inf if wait is None else time.monotonic() + wait
-        self._key, self.fencing_token = await self._poll(transport, deadline)
+        self._key, self.fencing_token = await self._poll(deadline, value)
         self._renewal.verify = self._verify
         self.check()
+
+    def _path(self) -> str:
+        return f"/v1/{self._QUEUES}/{to_path(self.name)}"
 
     async def _verify(self, transport: Transport) -> None:
         """Another client can release the lock or delete its key, which leaves the lease alive."""
@@ -48,9 +56,8 @@ class BaseLock(BaseLease):
         if record is None or record.create_revision != self.fencing_token:
             raise LeaseLostError("lock_not_held", "the lock was released, or its key was deleted")
 
-    async def _poll(self, transport: Transport, deadline: float) -> tuple[bytes, int]:
+    async def _poll(self, deadline: float, value: bytes | None) -> tuple[bytes, int]:
         """Repeats long polls. The place in the queue belongs to the lease, so it outlasts them."""
-        path = "/v1/locks/" + to_path(self.name)
         max_poll = _MAX_POLL_SECONDS
         while True:
             self.check()
@@ -62,8 +69,8 @@ class BaseLock(BaseLease):
                 "keep": left > poll,
             }
             try:
-                return await transport.call(
-                    Request("POST", path, query, poll_seconds=poll), _holder
+                return await self._transport.call(
+                    Request("POST", self._path(), query, value, poll_seconds=poll), _holder
                 )
             except LockHeldError:
                 if left <= poll:
@@ -81,6 +88,11 @@ class BaseLock(BaseLease):
                     max_poll = poll / 2
                 else:
                     raise
+
+
+def queue_prefix(queues: str, name: str) -> bytes:
+    """The prefix of the keys of a lock's holder and waiters, or of an election's candidates."""
+    return b"%b/{%b}/" % (queues.encode(), to_bytes(name))
 
 
 def _holder(response: httpx.Response) -> tuple[bytes, int]:

@@ -1,9 +1,11 @@
 """Records and changes of keys, and their decoding."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from datetime import datetime
 
 import httpx
 
+from ._authors import Author, modification_from_headers, modification_from_json
 from ._encoding import Json, from_json
 
 
@@ -18,7 +20,11 @@ class WriteResult:
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """A key with its value. The value is empty in a scan with `keys_only`."""
+    """A key with its value. The value is empty in a scan with `keys_only`.
+
+    The time and the author are None if the server omits them, as in the reads of a transaction. So
+    they don't count when records are compared.
+    """
 
     key: bytes
     value: bytes
@@ -26,6 +32,8 @@ class Record:
     create_revision: int
     version: int
     lease: int | None = None
+    modified_at: datetime | None = field(default=None, compare=False, repr=False)
+    modified_by: Author | None = field(default=None, compare=False, repr=False)
 
     @property
     def text(self) -> str:
@@ -48,6 +56,39 @@ class Change:
     key: bytes
     record: Record | None
     previous: Record | None
+    modified_at: datetime | None = field(default=None, compare=False, repr=False)
+    modified_by: Author | None = field(default=None, compare=False, repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Version:
+    """An entry of a key's history. `record` is None for a deletion or an expiry.
+
+    `kept` means that a version rule has kept it beyond the history window, and `gap_after` that
+    changes between it and the next newer entry are missing.
+    """
+
+    revision: int
+    record: Record | None
+    modified_at: datetime | None
+    modified_by: Author | None
+    kept: bool
+    gap_after: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Leader:
+    """The leader of an election, with the value that it has proclaimed at `mod_revision`."""
+
+    value: bytes
+    fencing_token: int
+    lease: int
+    mod_revision: int
+
+    @property
+    def text(self) -> str:
+        """The value, decoded as UTF-8."""
+        return self.value.decode()
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +118,13 @@ def record_from_response(key: bytes, response: httpx.Response) -> Record:
     write = write_from_response(response)
     lease = expiry_from_response(response).lease
     return Record(
-        key, response.content, write.mod_revision, write.create_revision, write.version, lease
+        key,
+        response.content,
+        write.mod_revision,
+        write.create_revision,
+        write.version,
+        lease,
+        *modification_from_headers(response.headers),
     )
 
 
@@ -93,6 +140,7 @@ def record_from_json(item: Json) -> Record:
         item["create_revision"],
         item["version"],
         int(item.get("lease") or 0) or None,
+        *modification_from_json(item),
     )
 
 
@@ -101,4 +149,25 @@ def change_from_json(item: Json) -> Change:
         from_json(item["key"]),
         record_from_json(item) if item["type"] == "put" else None,
         record_from_json(item["previous"]) if "previous" in item else None,
+        *modification_from_json(item),
+    )
+
+
+def version_from_json(item: Json) -> Version:
+    # The time and the author stand beside the record.
+    record = record_from_json({**item, **item["record"]}) if item["type"] == "put" else None
+    return Version(
+        item["revision"],
+        record,
+        *modification_from_json(item),
+        kept=item.get("kept", False),
+        gap_after=item.get("gap_after", False),
+    )
+
+
+def leader_from_response(response: httpx.Response) -> Leader | None:
+    if (item := response.json().get("leader")) is None:
+        return None
+    return Leader(
+        from_json(item["value"]), item["fencing_token"], int(item["lease"]), item["mod_revision"]
     )

@@ -91,13 +91,15 @@ class Session(Generic[R]):
         await _revoke_on_failure(renewal, renewal.start())
         return renewal
 
-    async def lock(self, kind: type[L], name: str, ttl: float, wait: float | None) -> L:
+    async def lock(
+        self, kind: type[L], name: str, ttl: float, wait: float | None, value: bytes | None = None
+    ) -> L:
         if wait is not None:
             require_seconds("wait", wait)
         renewal = Renewal(self.transport, ttl)
         self._own(renewal.close)
         lock = kind(renewal, name)
-        await _revoke_on_failure(renewal, lock._acquire(self.transport, wait))
+        await _revoke_on_failure(renewal, lock._acquire(self.transport, wait, value))
         return lock
 
     def close_resources(self) -> None:

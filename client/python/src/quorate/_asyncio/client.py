@@ -1,13 +1,17 @@
 """The entry point of programs that use asyncio."""
 
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import suppress
 
 from .._draft import Selection
+from .._election import Candidates
 from .._encoding import Data, to_bytes
+from .._errors import CompactedError
 from .._keys import Keys
+from .._records import Leader
 from .._session import Session
-from .lease import AsyncLease, AsyncLock
+from .lease import AsyncLeadership, AsyncLease, AsyncLock
 from .live_map import AsyncLiveMap
 from .resource import AsyncResource, opening
 from .runtime import AsyncRuntime
@@ -70,6 +74,32 @@ class AsyncClient(Keys, AsyncResource):
     async def lock(self, name: str, *, ttl: float = 15, wait: float | None = None) -> AsyncLock:
         """Acquires a lock, or raises `LockHeldError` after `wait` seconds. It is not reentrant."""
         return await self._session.lock(AsyncLock, name, ttl, wait)
+
+    @opening
+    async def campaign(
+        self, name: str, value: Data, *, ttl: float = 15, wait: float | None = None
+    ) -> AsyncLeadership:
+        """Waits until this candidate leads, or raises `NotElectedError` after `wait` seconds."""
+        return await self._session.lock(AsyncLeadership, name, ttl, wait, to_bytes(value))
+
+    async def observe(self, name: str) -> AsyncIterator[Leader | None]:
+        """Yields an election's leader or None, and then each change of the leader or its value.
+
+        It waits through outages, and ends when the client is closed.
+        """
+        candidates = Candidates(name)
+        while True:
+            # After a compaction, the observation continues with the current state.
+            with suppress(CompactedError):
+                scan = await self.scan(candidates.prefix)
+                records = [record async for record in scan]
+                async with self.watch(candidates.prefix, after=scan.position) as watch:
+                    for leader in candidates.load(records):
+                        yield leader
+                    async for event in watch:
+                        for leader in candidates.apply(event):
+                            yield leader
+                return
 
     async def close(self) -> None:
         """Closes all that the client has opened, and waits for the clean-up of cancelled calls."""

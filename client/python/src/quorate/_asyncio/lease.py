@@ -4,6 +4,8 @@ from collections.abc import Callable
 from types import TracebackType
 from typing import TypeVar
 
+from .._election import BaseLeadership
+from .._encoding import Data
 from .._errors import LeaseLostError
 from .._lease import BaseLease
 from .._lock import BaseLock
@@ -54,3 +56,11 @@ class AsyncLease(BaseLease, AsyncResource):
 
 class AsyncLock(BaseLock, AsyncLease):
     """A lease that holds a lock. Closing it releases the lock."""
+
+
+class AsyncLeadership(BaseLeadership, AsyncLease):
+    """A lease that leads an election. Closing it resigns."""
+
+    async def proclaim(self, value: Data) -> None:
+        """Publishes another value, or raises `LeaseLostError` if the term has ended."""
+        await self._proclaim(value)

@@ -1,13 +1,17 @@
 """The entry point of blocking programs."""
 
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 
 from .._draft import Selection
+from .._election import Candidates
 from .._encoding import Data, to_bytes
+from .._errors import CompactedError
+from .._records import Leader
 from .._session import Session
 from .keys import BlockingKeys
-from .lease import Lease, Lock
+from .lease import Leadership, Lease, Lock
 from .live_map import LiveMap
 from .resource import Resource
 from .runtime import BlockingRuntime, run
@@ -83,6 +87,29 @@ class Client(BlockingKeys, Resource):
     def lock(self, name: str, *, ttl: float = 15, wait: float | None = None) -> Lock:
         """Acquires a lock, or raises `LockHeldError` after `wait` seconds. It is not reentrant."""
         return run(self._session.lock(Lock, name, ttl, wait))
+
+    def campaign(
+        self, name: str, value: Data, *, ttl: float = 15, wait: float | None = None
+    ) -> Leadership:
+        """Waits until this candidate leads, or raises `NotElectedError` after `wait` seconds."""
+        return run(self._session.lock(Leadership, name, ttl, wait, to_bytes(value)))
+
+    def observe(self, name: str) -> Iterator[Leader | None]:
+        """Yields an election's leader or None, and then each change of the leader or its value.
+
+        It waits through outages, and ends when the client is closed.
+        """
+        candidates = Candidates(name)
+        while True:
+            # After a compaction, the observation continues with the current state.
+            with suppress(CompactedError):
+                scan = self.scan(candidates.prefix)
+                records = list(scan)
+                with self.watch(candidates.prefix, after=scan.position) as watch:
+                    yield from candidates.load(records)
+                    for event in watch:
+                        yield from candidates.apply(event)
+                return
 
     def close(self) -> None:
         """Closes the client's watches, live maps, leases, locks and connections."""

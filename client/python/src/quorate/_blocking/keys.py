@@ -98,5 +98,7 @@ class BlockingKeys:
     expire = _blocking(Keys.expire)
     persist = _blocking(Keys.persist)
     ttl = _blocking(Keys.ttl)
+    history = _blocking(Keys.history)
+    leader = _blocking(Keys.leader)
     transaction = _blocking(Keys.transaction)
     scan = _converted(Keys.scan, Scan)

@@ -5,6 +5,8 @@ from collections.abc import Callable
 from types import TracebackType
 from typing import TypeVar
 
+from .._election import BaseLeadership
+from .._encoding import Data
 from .._errors import LeaseLostError
 from .._lease import BaseLease
 from .._lock import BaseLock
@@ -57,3 +59,11 @@ class Lease(BaseLease, Resource):
 
 class Lock(BaseLock, Lease):
     """A lease that holds a lock. Closing it releases the lock."""
+
+
+class Leadership(BaseLeadership, Lease):
+    """A lease that leads an election. Closing it resigns."""
+
+    def proclaim(self, value: Data) -> None:
+        """Publishes another value, or raises `LeaseLostError` if the term has ended."""
+        run(self._proclaim(value))
