@@ -129,7 +129,7 @@ final class ReplicaNode extends NodeImpl {
   private void reduceWakeUps() {
     ReplicatorGroupImpl replicators = (ReplicatorGroupImpl) PrivateField.REPLICATORS.of(this);
     ReplicatorOptions options = PrivateField.COMMON_OPTIONS.of(replicators);
-    replicators.resetHeartbeatInterval(heartbeatMs);
+    options.setDynamicHeartBeatTimeoutMs(heartbeatMs);
     options.setTimerManager(new HeartbeatScheduler(getTimerManager(), replicators, heartbeatMs));
     // This thread polls for the reads of JRaft's read service, which the adapter bypasses.
     PrivateField.READ_SCANNER.of(PrivateField.READ_SERVICE.of(this)).shutdown();

@@ -35,6 +35,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes in this process, over the real transport and log. */
 class ClusterTest {
@@ -64,9 +66,19 @@ class ClusterTest {
     }
   }
 
-  @Test
-  void anIdleLeaderTimesItsHeartbeatsOnTheEventLoop() {
-    try (TestCluster cluster = new TestCluster(directory, 2, ONE, FAST)) {
+  /** JRaft itself knows only intervals that divide the election timeout, which 80 does not. */
+  @ParameterizedTest
+  @ValueSource(ints = {30, 80})
+  void anIdleLeaderTimesItsHeartbeatsOnTheEventLoop(int heartbeatMs) {
+    ReplicaOptions options =
+        new ReplicaOptions(
+            FAST.electionTimeoutMs(),
+            FAST.snapshotAfterLogBytes(),
+            FAST.copyIdleTimeoutMs(),
+            FAST.stallTimeoutMs(),
+            heartbeatMs,
+            FAST.batchBytes());
+    try (TestCluster cluster = new TestCluster(directory, 2, ONE, options)) {
       Set<Object> timers = new HashSet<>();
       Await.until(
           () -> {
