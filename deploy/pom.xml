@@ -115,6 +115,22 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The gateway finds the manual's site beside its jar, so each package that has lib has the site. -->
+            <id>site</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <!-- An image needs it in a quick build too. -->
+              <skip>false</skip>
+              <executable>${project.basedir}/site/build</executable>
+              <arguments>
+                <argument>${project.build.directory}/dist/lib</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>record-classes</id>
             <phase>package</phase>
             <goals>

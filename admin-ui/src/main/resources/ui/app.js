@@ -7,6 +7,7 @@ import { repeat } from './vendor/lit-html/directives/repeat.js';
 import { ROOT } from './api/address.js';
 import { clock, switchZone, zone } from './components/format.js';
 import { icon, mark } from './components/icons.js';
+import { manualLink } from './components/manual.js';
 import { Live } from './api/live.js';
 import { withName } from './api/names.js';
 import { pagesFor } from './shell/pages.js';
@@ -262,6 +263,7 @@ class App extends LitElement {
             >${icon(sign)}<span>${name}</span></a
           >`,
       )}
+      ${manualLink()}
       <button class="quiet small fold" @click=${fold}>${icon('fold')}<span>Collapse</span></button>
     </nav>`;
   }

@@ -7,6 +7,7 @@ import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
 import { byName, bytes, count, dateTime, duration, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
+import { explained } from '../components/manual.js';
 import { Page } from '../components/page.js';
 import { badge, impairments, table, withCode } from '../components/parts.js';
 import { drainAction, removeNodeAction, restartAction } from './actions.js';
@@ -159,8 +160,8 @@ export class OutagePage extends Page {
         <details>
           <summary>Details<span class="sr"> of ${id}</span></summary>
           ${findings.map(
-            ({ message, remedy }) =>
-              html`<p>${message}.</p>
+            ({ code, message, remedy }) =>
+              html`<p>${message}. ${explained('findings', code)}</p>
                 <p>${withCode(remedy)}</p>`,
           )}
         </details>

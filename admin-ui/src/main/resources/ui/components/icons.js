@@ -27,6 +27,7 @@ const PATHS = {
   home: svg`<path d="M3 9.5 10 3l7 6.5V17h-5v-5H8v5H3z"/>`,
   lock: svg`<rect x="4" y="9" width="12" height="8" rx="1.5"/><path d="M6.5 9V6.5a3.5 3.5 0 0 1 7 0V9"/>`,
   server: svg`<rect x="3" y="3.5" width="14" height="5.5" rx="1"/><rect x="3" y="11" width="14" height="5.5" rx="1"/><path d="M6 6.2h.5M6 13.8h.5"/>`,
+  book: svg`<path d="M10 5.5C8.5 4 5.5 3.8 2.5 4.2v11c3-.4 6-.2 7.5 1.3 1.5-1.5 4.5-1.7 7.5-1.3v-11c-3-.4-6-.2-7.5 1.3v11"/>`,
   fold: svg`<path d="M3 4h14v12H3zM8 4v12"/>`,
   down: svg`<path d="m5.5 8 4.5 4.5L14.5 8"/>`,
   dot: svg`<circle class="filled" cx="10" cy="10" r="4.5"/>`,

@@ -5,6 +5,7 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { label as keyLabel } from '../api/bytes.js';
 import { icon } from './icons.js';
+import { explained } from './manual.js';
 
 /** @typedef {Api['Finding']} Finding */
 /** @typedef {'ok' | 'warn' | 'bad' | 'off'} Tone */
@@ -85,7 +86,7 @@ export function findingList(findings) {
               <strong>${sentence(finding.message)}</strong>
             </p>
             ${finding.remedy ? html`<p class="remedy">${withCode(finding.remedy)}</p>` : nothing}
-            <p class="finding-foot">${finding.subject}<code>${finding.code}</code></p>
+            <p class="finding-foot">${finding.subject}${explained('findings', finding.code)}</p>
           </div>
         </li>`,
     )}
@@ -127,7 +128,7 @@ export function refusal(problem) {
     ${icon('stop')}<span
       >${problem.message}
       <span class="request-id"
-        ><code>${problem.code}</code>${
+        >${explained('errors', problem.code)}${
           problem.requestId ? html` Request <code>${problem.requestId}</code>` : nothing
         }</span
       ></span

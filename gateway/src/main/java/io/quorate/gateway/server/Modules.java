@@ -19,6 +19,7 @@ import io.quorate.gateway.identity.IdentityRoutes;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.MetricsRoutes;
 import io.quorate.gateway.openapi.OpenApiRoute;
+import io.quorate.gateway.ui.ManualRoutes;
 import io.quorate.gateway.ui.UiRoutes;
 import io.quorate.model.access.TokenVerifier;
 import io.vertx.core.Vertx;
@@ -34,7 +35,8 @@ final class Modules implements GatewayModules {
   private final SignInThrottle throttle;
   private final ClusterProbe probe;
   private final OperatorHealth health;
-  private final UiRoutes ui = new UiRoutes();
+  private final ManualRoutes manual = ManualRoutes.installed();
+  private final UiRoutes ui = new UiRoutes(manual);
 
   Modules(Vertx vertx, GatewayConfig config) {
     this.scrapes = new MetricsRoutes(vertx);
@@ -105,6 +107,7 @@ final class Modules implements GatewayModules {
             parts.catalog(),
             parts.config().directAccess(),
             parts.config().tls().upstream().isPresent()),
+        manual,
         ui);
   }
 

@@ -250,6 +250,6 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     if (path.startsWith("/admin/")) {
       return path.endsWith("/events") ? RouteClass.EVENTS : RouteClass.ADMIN;
     }
-    return path.startsWith("/ui/") ? RouteClass.UI : RouteClass.OTHER;
+    return path.startsWith("/ui/") || path.startsWith("/docs/") ? RouteClass.UI : RouteClass.OTHER;
   }
 }

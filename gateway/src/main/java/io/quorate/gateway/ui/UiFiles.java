@@ -34,6 +34,7 @@ final class UiFiles {
   private static final String INDEX = "index.html";
   private static final String VERSION_PLACE = "{{version}}";
   private static final String ROOT_PLACE = "{{root}}";
+  private static final String MANUAL_PLACE = "{{manual}}";
   private static final int VERSION_BYTES = 8;
 
   private static final Map<String, String> CONTENT_TYPES =
@@ -85,10 +86,12 @@ final class UiFiles {
   /**
    * The index page for a path that is not an asset. Its links are relative, so that a reverse proxy
    * can serve the gateway below a path.
+   *
+   * @param manualLinks {@link ManualRoutes#links}, escaped for an attribute
    */
-  String index(String path) {
+  String index(String path, String manualLinks) {
     int depth = (int) path.chars().filter(c -> c == '/').count() - 1;
-    return index.replace(ROOT_PLACE, "." + "/..".repeat(depth));
+    return index.replace(ROOT_PLACE, "." + "/..".repeat(depth)).replace(MANUAL_PLACE, manualLinks);
   }
 
   String version() {

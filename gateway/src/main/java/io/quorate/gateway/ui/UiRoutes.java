@@ -27,6 +27,11 @@ public final class UiRoutes implements RouteModule {
 
   private final UiFiles files = UiFiles.load();
   private final String assetPath = ASSETS + files.version() + "/";
+  private final String manualLinks;
+
+  public UiRoutes(ManualRoutes manual) {
+    this.manualLinks = manual.links().replace("&", "&amp;").replace("\"", "&quot;");
+  }
 
   @Override
   public void mount(Router router) {
@@ -69,7 +74,7 @@ public final class UiRoutes implements RouteModule {
         .putHeader("Permissions-Policy", "camera=(), geolocation=(), microphone=(), payment=()")
         .putHeader("Referrer-Policy", "no-referrer");
     respond(context.request(), "text/html; charset=utf-8")
-        .end(files.index(context.request().path()));
+        .end(files.index(context.request().path(), manualLinks));
   }
 
   private static HttpServerResponse respond(HttpServerRequest request, String contentType) {
@@ -81,10 +86,14 @@ public final class UiRoutes implements RouteModule {
         .putHeader("X-Content-Type-Options", "nosniff");
   }
 
+  static boolean acceptsGzip(HttpServerRequest request) {
+    String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
+    return accepted != null && accepted.contains("gzip") && !accepted.contains("gzip;q=0");
+  }
+
   private static void send(HttpServerRequest request, UiFile file) {
     HttpServerResponse response = respond(request, file.contentType());
-    String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
-    if (accepted != null && accepted.contains("gzip") && !accepted.contains("gzip;q=0")) {
+    if (acceptsGzip(request)) {
       response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip").end(file.gzipped());
     } else {
       response.end(file.plain());

@@ -1,2 +1,2 @@
-/** The admin UI's files over HTTP. */
+/** The files of the admin UI and of the manual's site over HTTP. */
 package io.quorate.gateway.ui;

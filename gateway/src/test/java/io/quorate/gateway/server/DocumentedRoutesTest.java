@@ -171,6 +171,7 @@ final class DocumentedRoutesTest {
     return switch (named) {
       // Vert.x takes the asterisk off.
       case "/ui/a/" -> "/ui/a/{file}";
+      case "/docs/" -> "/docs/{file}";
       case "/ui/" -> "/ui/{page}";
       default -> named;
     };

@@ -30,7 +30,7 @@ final class UiRoutesTest {
 
   @BeforeAll
   static void start() {
-    RouteModule routes = new UiRoutes();
+    RouteModule routes = new UiRoutes(ManualRoutes.installed());
     server = RoutedServer.start(VERTX, routes);
   }
 

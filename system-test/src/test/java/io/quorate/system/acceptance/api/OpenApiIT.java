@@ -42,7 +42,8 @@ final class OpenApiIT {
    * OperatorTasksIT}; or a backup: see {@code BackupGuideIT}; or a history that no example has
    * compacted: see {@code RevertIT}; or an identity provider: see {@code SingleSignOnIT}; or a
    * group that other tests don't share: see {@code GroupBackupIT}; or an authority: see {@code
-   * MachinesIT}; or zones: see {@code ZonesIT}; or a tenant with one shard: see {@code KamajiIT}.
+   * MachinesIT}; or zones: see {@code ZonesIT}; or a tenant with one shard: see {@code KamajiIT};
+   * or the manual's site: see {@code ManualSiteIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -63,6 +64,7 @@ final class OpenApiIT {
           "setLeaderZones",
           "bindCommonName",
           "unbindCommonName",
+          "getManualFile",
           "getJob",
           "updateJob",
           "cancelJob",

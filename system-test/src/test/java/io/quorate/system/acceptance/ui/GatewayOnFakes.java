@@ -45,6 +45,12 @@ final class GatewayOnFakes implements ClusterUnderTest {
     this(nodeCount, groups, "", (state, catalog) -> {});
   }
 
+  /** A small cluster whose gateway serves this archive of the manual's site, if it exists. */
+  static GatewayOnFakes withManual(Path archive) {
+    String options = "-XX:TieredStopAtLevel=1 -Dquorate.manual=" + archive;
+    return new GatewayOnFakes(3, 4, options, (state, catalog) -> {});
+  }
+
   private GatewayOnFakes(
       int nodeCount,
       int groups,

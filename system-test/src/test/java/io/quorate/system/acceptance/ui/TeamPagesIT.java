@@ -293,7 +293,7 @@ final class TeamPagesIT {
     screen.link("Overview").click();
     screen.link("n1").waitFor();
 
-    assertThat(screen.page.locator("a[href^='/']:not([href^='/quorate/ui/'])").count()).isZero();
+    assertThat(screen.page.locator("a[href^='/']:not([href^='/quorate/'])").count()).isZero();
     assertThat(outside).isEmpty();
   }
 
