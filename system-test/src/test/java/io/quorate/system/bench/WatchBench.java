@@ -2,7 +2,6 @@ package io.quorate.system.bench;
 
 import io.quorate.system.bench.watch.FanOut;
 import io.quorate.system.bench.watch.IdleWatches;
-import io.quorate.system.harness.ResultPage;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine;
@@ -20,7 +19,6 @@ final class WatchBench extends Benchmark {
     IDLE
   }
 
-  @Mixin final ResultPage page = new ResultPage(PAGE);
   @Mixin final MeasuringLoop loop = new MeasuringLoop();
 
   @Parameters(
@@ -31,7 +29,7 @@ final class WatchBench extends Benchmark {
   @Override
   void measure() throws IOException, InterruptedException {
     if (parts.contains(Part.FANOUT)) {
-      page.publish("watch-fanout", new FanOut(loop).run());
+      print(new FanOut(loop).run());
     }
     if (parts.contains(Part.IDLE)) {
       print(IdleWatches.run(loop));

@@ -116,13 +116,13 @@ final class ZonesBench extends Benchmark {
         try (ZoneLoads runs = new ZoneLoads(cluster, etcd, loop)) {
           ResultTable table = runs.measure(loads, tripsMs).table();
           table.note(other);
-          page.publish("zones", table);
+          print(table);
         }
       }
       if (parts.contains(Part.NEIGHBOUR)) {
         ResultTable table = besideNeighbour(cluster, etcd);
         table.note(other);
-        page.publish("zones-neighbour", table);
+        print(table);
       }
     }
   }

@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The tables of the fleet benchmark, and the reasons for which it fails. */
 public final class FleetResults {
@@ -40,7 +39,6 @@ public final class FleetResults {
           Comparator.comparing(Case::planes).thenComparing(Case::part).thenComparing(Case::system));
   private final List<String> failures = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
-  private @Nullable ResultTable memory;
 
   void note(String sentence) {
     notes.add(sentence);
@@ -90,7 +88,7 @@ public final class FleetResults {
   void addMemory(int fewer, GatewayMemory before, int more, GatewayMemory after) {
     double heap = (after.heapBytes() - before.heapBytes()) / 1e3 / (more - fewer);
     double outside = (after.nativeBytes() - before.nativeBytes()) / 1e3 / (more - fewer);
-    memory =
+    ResultTable memory =
         new ResultTable(
             "Connections", "Heap for each, KB", "Native memory for each, KB", "Together, KB");
     memory.add(
@@ -102,9 +100,6 @@ public final class FleetResults {
   }
 
   public void publish(ResultPage page) throws IOException {
-    if (memory != null) {
-      page.publish("fleet-memory", memory);
-    }
     if (!rows.isEmpty()) {
       page.publish("fleet", table());
     }
