@@ -90,11 +90,12 @@ def sidebar(contents: str) -> list:
     """A section for each heading of the contents page, with the pages linked below it. The introduction's other pages come first."""
     listed = {place(CONTENTS), place("README.md")}
 
-    def new_pages(text: str) -> Iterator[dict]:
+    def new_pages(text: str) -> Iterator[str | dict]:
         for title, page in re.findall(r"\[([^\]]+)\]\(([^)#:]+\.md)\)", text):
             if page not in listed:
                 listed.add(page)
-                yield {title.replace("`", ""): page}
+                # A link in lower case continues a phrase, so the page's own heading names it.
+                yield page if title[0].islower() else {title.replace("`", ""): page}
 
     introduction, *parts = re.split(r"^## (.+)$", contents, flags=re.M)
     sections = [{heading: pages} for heading, body in zip(parts[::2], parts[1::2]) if (pages := list(new_pages(body)))]
