@@ -47,10 +47,15 @@ def test_an_observer_gets_each_leader_and_value_once(client):
     assert list(observed) == []
 
 
-def test_an_observer_continues_after_a_compaction(client, monkeypatch):
+def test_an_observer_continues_after_a_compaction_and_an_outage(client, monkeypatch):
+    async def unavailable(*_):
+        monkeypatch.undo()
+        raise quorate.UnavailableError("unavailable", "no gateway responds")
+
     def compacted(_):
         monkeypatch.undo()
         term.proclaim("two")
+        monkeypatch.setattr(quorate.AsyncScan, "open", unavailable)
         raise quorate.CompactedError("revision_compacted", "the position has left the history")
 
     term = client.campaign("e", "one", ttl=600)

@@ -53,7 +53,7 @@ def test_expiries_jobs_and_kept_versions_are_decoded(scripted):
         {"type": "delete", "revision": 9, "modified_at": at, "modified_by": {"expiry": True}},
         {"type": "put", "revision": 7, "record": record, "kept": True, "gap_after": True},
     ]
-    items[1]["modified_by"] = {"user": "system/admin", "job": "12"}
+    items[1] |= {"time": at, "modified_by": {"user": "system/admin", "job": "12"}}
 
     with quorate.Client(scripted(reply({"items": items})).url, "token") as client:
         expired, restored = client.history("k")
@@ -61,7 +61,7 @@ def test_expiries_jobs_and_kept_versions_are_decoded(scripted):
     time = datetime(2026, 12, 31, 14, 5, 0, 120_000, timezone.utc)
     assert expired == quorate.Version(9, None, time, quorate.Author(None), False, False)
     assert restored.modified_by == quorate.Author("system/admin", job=12)
-    assert (restored.modified_at, restored.kept, restored.gap_after) == (None, True, True)
+    assert (restored.modified_at, restored.kept, restored.gap_after) == (time, True, True)
 
 
 def test_the_name_in_a_header_is_percent_decoded():

@@ -30,7 +30,7 @@ class Candidates:
     def __init__(self, name: str) -> None:
         self.prefix = queue_prefix(BaseLeadership._QUEUES, name)
         self._records: dict[bytes, Record] = {}
-        self._has_reported = False
+        self.has_reported = False
         self._leader: Leader | None = None
 
     def load(self, records: Iterable[Record]) -> list[Leader | None]:
@@ -54,6 +54,6 @@ class Candidates:
             if _LEASE_IN_KEY.fullmatch(lease := key.removeprefix(self.prefix))
         ]
         leader = min(leaders, key=lambda one: (one.fencing_token, one.lease), default=None)
-        is_news = not self._has_reported or leader != self._leader
-        self._has_reported, self._leader = True, leader
+        is_news = not self.has_reported or leader != self._leader
+        self.has_reported, self._leader = True, leader
         return [leader] if is_news else []

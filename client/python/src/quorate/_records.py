@@ -156,10 +156,11 @@ def change_from_json(item: Json) -> Change:
 def version_from_json(item: Json) -> Version:
     # The time and the author stand beside the record.
     record = record_from_json({**item, **item["record"]}) if item["type"] == "put" else None
+    # A version from before the cluster stored authors can have only an approximate time.
     return Version(
         item["revision"],
         record,
-        *modification_from_json(item),
+        *modification_from_json({"modified_at": item.get("time"), **item}),
         kept=item.get("kept", False),
         gap_after=item.get("gap_after", False),
     )

@@ -8,7 +8,11 @@ from weakref import WeakMethod
 
 from ._credentials import select_credentials
 from ._encoding import Data, Query, require_seconds
-from ._errors import QuorateError
+from ._election import Candidates
+from ._errors import CompactedError, QuorateError, UnavailableError
+from ._records import Leader
+from ._retries import backoff
+from ._scan import AsyncScan
 from ._gateways import Gateways
 from ._live_map import BaseLiveMap
 from ._lock import BaseLock
@@ -20,6 +24,8 @@ from ._transport import Transport
 R = TypeVar("R", bound=Runtime)
 L = TypeVar("L", bound=BaseLock)
 M = TypeVar("M", bound=BaseLiveMap)
+
+_MAX_OBSERVE_DELAY_SECONDS = 1
 
 
 class Session(Generic[R]):
@@ -75,6 +81,27 @@ class Session(Generic[R]):
         # The first event is a heartbeat, which fixes the position before the caller continues.
         await stream.read()
         return stream
+
+    async def observe(self, candidates: Candidates) -> tuple[list[Leader | None], Stream] | None:
+        """Loads an election's keys, and watches them from there. Returns None once it is closed.
+
+        Only the first call for an observer raises `UnavailableError`, as `watch` does.
+        """
+        failures = 0
+        while not self._is_closing:
+            try:
+                scan = await AsyncScan.open(self.transport, {"prefix": candidates.prefix})
+                records = [record async for record in scan]
+                stream = await self.watch(candidates.prefix, None, None, None, scan.position, False, False)
+            except QuorateError as error:
+                is_transient = isinstance(error, UnavailableError | CompactedError)
+                if not (self._is_closing or (is_transient and candidates.has_reported)):
+                    raise
+                await self.runtime.flag().wait(backoff(failures, _MAX_OBSERVE_DELAY_SECONDS))
+                failures += 1
+            else:
+                return candidates.load(records), stream
+        return None
 
     async def load(self, live_map: M) -> M:
         try:

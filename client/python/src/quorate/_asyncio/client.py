@@ -88,13 +88,12 @@ class AsyncClient(Keys, AsyncResource):
         It waits through outages, and ends when the client is closed.
         """
         candidates = Candidates(name)
-        while True:
+        while opened := await self._session.observe(candidates):
+            leaders, stream = opened
             # After a compaction, the observation continues with the current state.
             with suppress(CompactedError):
-                scan = await self.scan(candidates.prefix)
-                records = [record async for record in scan]
-                async with self.watch(candidates.prefix, after=scan.position) as watch:
-                    for leader in candidates.load(records):
+                async with AsyncWatch(self._session.runtime, stream) as watch:
+                    for leader in leaders:
                         yield leader
                     async for event in watch:
                         for leader in candidates.apply(event):

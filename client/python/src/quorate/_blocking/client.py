@@ -100,15 +100,13 @@ class Client(BlockingKeys, Resource):
         It waits through outages, and ends when the client is closed.
         """
         candidates = Candidates(name)
-        while True:
+        while opened := run(self._session.observe(candidates)):
+            leaders, stream = opened
             # After a compaction, the observation continues with the current state.
-            with suppress(CompactedError):
-                scan = self.scan(candidates.prefix)
-                records = list(scan)
-                with self.watch(candidates.prefix, after=scan.position) as watch:
-                    yield from candidates.load(records)
-                    for event in watch:
-                        yield from candidates.apply(event)
+            with suppress(CompactedError), Watch(stream) as watch:
+                yield from leaders
+                for event in watch:
+                    yield from candidates.apply(event)
                 return
 
     def close(self) -> None:
