@@ -31,6 +31,9 @@ final class HeapPolicy {
   /** With many live objects, early collections must stay rare. */
   private static final int USED_TO_LIVE_BYTES = 3;
 
+  /** A gateway with more has many clients, which the heap is for, and its pauses are long. */
+  private static final long MAX_LIVE_BYTES_FOR_EARLY_COLLECTION = 128 << 20;
+
   /** A leader that pauses for longer can lose its office at the default election timeout. */
   private static final long MAX_PAUSE_MS = 500;
 
@@ -87,7 +90,8 @@ final class HeapPolicy {
    * @param garbageBytes how much of the old generation may fill, however few objects are live
    */
   static boolean isCollectionDue(long usedBytes, long survivedBytes, long garbageBytes) {
-    return usedBytes > Math.max(garbageBytes, USED_TO_LIVE_BYTES * survivedBytes);
+    return survivedBytes <= MAX_LIVE_BYTES_FOR_EARLY_COLLECTION
+        && usedBytes > Math.max(garbageBytes, USED_TO_LIVE_BYTES * survivedBytes);
   }
 
   /** Records how long a step took. A process with little CPU time must not repeat it often. */

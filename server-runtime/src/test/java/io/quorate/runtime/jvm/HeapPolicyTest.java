@@ -46,8 +46,9 @@ final class HeapPolicyTest {
     long allowed = 192 << 20;
     assertThat(HeapPolicy.isCollectionDue(190 << 20, 20 << 20, allowed)).isFalse();
     assertThat(HeapPolicy.isCollectionDue(200 << 20, 20 << 20, allowed)).isTrue();
-    assertThat(HeapPolicy.isCollectionDue(590 << 20, 200 << 20, allowed)).isFalse();
-    assertThat(HeapPolicy.isCollectionDue(610 << 20, 200 << 20, allowed)).isTrue();
+    assertThat(HeapPolicy.isCollectionDue(290 << 20, 100 << 20, allowed)).isFalse();
+    assertThat(HeapPolicy.isCollectionDue(310 << 20, 100 << 20, allowed)).isTrue();
+    assertThat(HeapPolicy.isCollectionDue(1_000 << 20, 300 << 20, allowed)).isFalse();
   }
 
   @Test
