@@ -151,7 +151,12 @@ public final class SnapshotArchive {
         return false;
       }
     }
-    return true;
+    if (parts.isFull()) {
+      return true;
+    }
+    Path manifest = target.resolve(SnapshotManifest.FILE);
+    Path original = parts.files().get(0).resolveSibling(SnapshotManifest.FILE);
+    return Files.exists(manifest) && Files.mismatch(original, manifest) < 0;
   }
 
   /** Renames a snapshot before it deletes the files, so that no partial one is ever listed. */

@@ -36,7 +36,7 @@ final class SnapshotArchivesTest {
   }
 
   @Test
-  void aRequestLeavesAnArchivedSnapshotInPlaceForItsReaders() throws IOException {
+  void aRequestLeavesAnArchivedSnapshotInPlaceUnlessItIsIncomplete() throws IOException {
     SnapshotArchives archives = new SnapshotArchives(directory, "n1");
     try (SavedReplica replica = new SavedReplica(archives.home("g1"))) {
       replica.put("first", new byte[100_000]);
@@ -49,6 +49,9 @@ final class SnapshotArchivesTest {
       archives.add("g1", newest);
 
       assertThat(witness).exists();
+
+      Files.delete(archived.resolve("manifest"));
+      assertThat(archives.add("g1", newest)).isEqualTo(archives.verify("g1", "g1-2"));
     }
   }
 
