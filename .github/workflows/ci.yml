@@ -57,6 +57,10 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
+      # .ci/run installs the programs that Debian lacks with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Run the checks
         env:
           SUITE: ${{ matrix.suite }}
