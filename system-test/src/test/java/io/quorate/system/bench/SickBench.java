@@ -101,7 +101,7 @@ final class SickBench extends BenchmarkCommand {
     if (parts.contains(Part.STEADY)) {
       SteadyLeaders steady = new SteadyLeaders(steadySeconds);
       steady.measure();
-      print(steady.table());
+      Benchmark.print(steady.table());
       problems.addAll(steady.problems());
     }
     problems.forEach(problem -> System.out.println("FAILED: " + problem));
