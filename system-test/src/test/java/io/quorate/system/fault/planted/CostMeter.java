@@ -35,6 +35,15 @@ final class CostMeter implements AutoCloseable {
     }
   }
 
+  /** The threads that serve this meter. */
+  private static final String OWN_THREADS = "(RMI|JMX) .*";
+
+  /**
+   * The threads of a node's periodic work. On a slow machine they allocate more than the requests
+   * do, at a rate that varies too much to be subtracted.
+   */
+  private static final String PERIODIC_THREADS = "(reconciler|housekeeping|status)-.*";
+
   private final long pid;
   private final JMXConnector connector;
   private final ThreadMXBean threads;
@@ -54,12 +63,12 @@ final class CostMeter implements AutoCloseable {
             connector.getMBeanServerConnection(), ThreadMXBean.class);
   }
 
-  /** The threads that serve this meter are left out. A thread that ends keeps its last count. */
+  /** A thread that ends keeps its last count. */
   Cost read() throws IOException {
     long[] ids =
         Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
             .filter(Objects::nonNull)
-            .filter(thread -> !thread.getThreadName().matches("(RMI|JMX) .*"))
+            .filter(thread -> !thread.getThreadName().matches(OWN_THREADS + "|" + PERIODIC_THREADS))
             .mapToLong(ThreadInfo::getThreadId)
             .toArray();
     long[] allocated = threads.getThreadAllocatedBytes(ids);
