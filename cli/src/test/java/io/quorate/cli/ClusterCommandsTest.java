@@ -547,6 +547,12 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void theRestoreOfAFileSaysHowToUploadIt() {
+    assertThat(cli.run("restore", "start", "payments.qbackup", "--into", "copy").err())
+        .contains("payments.qbackup names a file", "quorate backup upload");
+  }
+
+  @Test
   void ignoredOptionsOfARestoreAreReported() {
     gateway.staff(
         "GET /admin/v1/backups/b",

@@ -7,6 +7,7 @@ import io.quorate.cli.backup.BackupCommand;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.client.admin.BackupRequests.GetRestoreRange;
 import io.quorate.client.admin.RestoreRange;
+import io.quorate.proto.error.QuorateException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -41,6 +42,11 @@ final class BackupChoice {
   /** Lets the cluster choose the backup unless one is named. */
   Chosen choose(Shell shell, ResultOptions options, @Nullable String tenant, @Nullable String at) {
     if (named != null) {
+      if (named.endsWith(".qbackup") || named.contains("/")) {
+        throw QuorateException.invalid(
+            "invalid backup id: %s names a file; send it with quorate backup upload, and restore the id that this prints"
+                .formatted(named));
+      }
       return new Chosen(named, tenant, null);
     }
     UsageChecks.check(at != null, "name a BACKUP, or give a time with --at");
