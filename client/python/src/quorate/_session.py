@@ -7,17 +7,17 @@ from typing import Generic, TypeVar
 from weakref import WeakMethod
 
 from ._credentials import select_credentials
-from ._encoding import Data, Query, require_seconds
 from ._election import Candidates
+from ._encoding import Data, Query, require_seconds
 from ._errors import CompactedError, QuorateError, UnavailableError
-from ._records import Leader
-from ._retries import backoff
-from ._scan import AsyncScan
 from ._gateways import Gateways
 from ._live_map import BaseLiveMap
 from ._lock import BaseLock
+from ._records import Leader
 from ._renewal import Renewal
+from ._retries import backoff
 from ._runtime import Runtime
+from ._scan import AsyncScan
 from ._stream import Stream
 from ._transport import Transport
 
@@ -92,7 +92,9 @@ class Session(Generic[R]):
             try:
                 scan = await AsyncScan.open(self.transport, {"prefix": candidates.prefix})
                 records = [record async for record in scan]
-                stream = await self.watch(candidates.prefix, None, None, None, scan.position, False, False)
+                stream = await self.watch(
+                    candidates.prefix, None, None, None, scan.position, False, False
+                )
             except QuorateError as error:
                 is_transient = isinstance(error, UnavailableError | CompactedError)
                 if not (self._is_closing or (is_transient and candidates.has_reported)):

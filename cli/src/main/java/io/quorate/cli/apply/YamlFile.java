@@ -1,5 +1,6 @@
 package io.quorate.cli.apply;
 
+import io.quorate.runtime.settings.YamlCause;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -46,10 +46,21 @@ public final class YamlText {
       String context =
           e.getContextMark() == null ? "" : ", " + e.getContext() + at(e.getContextMark());
       throw new ConfigException(
-          "is not YAML: " + e.getProblem() + at(e.getProblemMark()) + context, e);
+          "is not YAML: " + e.getProblem() + at(e.getProblemMark()) + context + cause(e, text), e);
     } catch (RuntimeException e) {
       throw new ConfigException("is not YAML: " + e.getMessage(), e);
     }
+  }
+
+  /** Is empty if the parser's own words say all that is known. */
+  private static String cause(MarkedYAMLException error, String text) {
+    if (error.getProblemMark() == null) {
+      return "";
+    }
+    YamlCause cause = YamlCause.of(error, text.lines().toList());
+    return cause.reason().equals(error.getProblem())
+        ? ""
+        : "; line %s: %s".formatted(cause.line() + 1, cause.reason());
   }
 
   private static String at(@Nullable Mark mark) {

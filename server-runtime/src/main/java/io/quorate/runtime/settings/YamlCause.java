@@ -1,4 +1,4 @@
-package io.quorate.cli.apply;
+package io.quorate.runtime.settings;
 
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  *
  * @param line from 0
  */
-record YamlCause(int line, String reason) {
+public record YamlCause(int line, String reason) {
   /** A mistake that shows in one line. The reason can refer to the pattern's groups. */
   private record Rule(Pattern line, String reason) {
     Rule(String line, String reason) {
@@ -40,7 +40,7 @@ record YamlCause(int line, String reason) {
   private static final Pattern RESERVED = Pattern.compile("found character '([@%`])");
 
   /** The mistake in one line, if it has one that makes YAML invalid or gives it another shape. */
-  static Optional<YamlCause> in(List<String> lines, int line) {
+  public static Optional<YamlCause> in(List<String> lines, int line) {
     for (Rule rule : line < lines.size() ? RULES : List.<Rule>of()) {
       Matcher found = rule.line().matcher(lines.get(line));
       if (found.find()) {
@@ -51,7 +51,7 @@ record YamlCause(int line, String reason) {
     return Optional.empty();
   }
 
-  static YamlCause of(MarkedYAMLException error, List<String> lines) {
+  public static YamlCause of(MarkedYAMLException error, List<String> lines) {
     int line = error.getProblemMark().getLine();
     int start = error.getContextMark() == null ? line : error.getContextMark().getLine();
     // The token at which the parser gave up may have begun in an earlier line.
