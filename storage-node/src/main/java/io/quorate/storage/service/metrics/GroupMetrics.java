@@ -42,7 +42,10 @@ public final class GroupMetrics implements AutoCloseable {
         "Writes applied to the group. A transaction or a sorted block counts as one",
         g -> position(g).revision());
     gauge("quorate_group_keys", "Present keys", g -> position(g).keys());
-    gauge("quorate_group_size_bytes", "Bytes of keys and history, without garbage", g -> g.machine().upkeep().sizeBytes());
+    gauge(
+        "quorate_group_size_bytes",
+        "Bytes of keys and history, without garbage",
+        g -> g.machine().upkeep().sizeBytes());
     gauge(
         "quorate_group_unsaved_bytes",
         "Bytes of applied log entries that are in no checkpoint yet. Large values count at about a sixteenth of their size",
