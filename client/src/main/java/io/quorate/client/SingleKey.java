@@ -39,7 +39,7 @@ final class SingleKey {
 
   /** Adds the condition to a call that supports at most one revision. */
   static HttpCall ofOneRevision(HttpCall call, Condition condition) {
-    if (condition instanceof Condition.Revisions wanted && wanted.revisions().length > 1) {
+    if (!OperationMessages.isSupported(condition)) {
       throw new IllegalArgumentException(
           "the condition of an increment, append, expire or persist can have only one revision");
     }
