@@ -70,6 +70,10 @@ public final class CheckpointSchedule {
       return backlog.replayBytes();
     }
 
+    void backOff() {
+      pauseMs = Math.min(MAX_AGE_MS, Math.max(RETRY_MS, 2 * pauseMs));
+    }
+
     boolean isBackingOff(long nowMs) {
       return nowMs - attemptedMs < pauseMs;
     }
@@ -130,10 +134,13 @@ public final class CheckpointSchedule {
       machine.checkpoints().checkpoint();
       machine.upkeep().clean();
       activity.pauseMs = 0;
-    } catch (IOException | RuntimeException e) {
-      // The other groups still get their checkpoints.
+    } catch (IOException e) {
       LOG.warn("checkpoint failed, retrying group={} error={}", machine.groupId(), e.toString());
-      activity.pauseMs = Math.min(MAX_AGE_MS, Math.max(RETRY_MS, 2 * activity.pauseMs));
+      activity.backOff();
+    } catch (RuntimeException e) {
+      // The other groups still get their checkpoints.
+      LOG.warn("checkpoint failed, retrying group={}", machine.groupId(), e);
+      activity.backOff();
     }
     activity.attemptedMs = monotonicMs.getAsLong();
   }
