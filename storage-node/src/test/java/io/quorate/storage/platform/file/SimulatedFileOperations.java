@@ -201,8 +201,8 @@ final class SimulatedFileOperations extends FileSystemProvider {
   }
 
   @Override
-  public boolean isSameFile(Path one, Path other) {
-    throw new UnsupportedOperationException();
+  public boolean isSameFile(Path one, Path other) throws IOException {
+    return find(one).equals(find(other));
   }
 
   @Override

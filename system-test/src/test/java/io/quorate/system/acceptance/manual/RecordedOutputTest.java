@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+// These tests expect a mismatch to fail, and with that property it rewrites the page.
 @DisabledIfSystemProperty(named = "docs.write", matches = "true")
 final class RecordedOutputTest {
   private static final String PAGE =
