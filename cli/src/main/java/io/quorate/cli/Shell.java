@@ -49,6 +49,15 @@ public record Shell(
     }
   }
 
+  /**
+   * Prepares a user's shell command.
+   *
+   * @param toStderr whether its output goes to stderr, because a program reads stdout
+   */
+  public static ProcessBuilder script(String command, boolean toStderr) {
+    return new ProcessBuilder("sh", "-c", toStderr ? "exec >&2; " + command : command);
+  }
+
   /** Returns an environment variable, if it is set and not empty. */
   public Optional<String> variable(String name) {
     return Optional.ofNullable(env.get(name)).filter(value -> !value.isEmpty());

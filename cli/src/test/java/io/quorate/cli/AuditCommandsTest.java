@@ -83,6 +83,9 @@ class AuditCommandsTest {
     gateway.staff("GET /admin/v1/audit?after=0&limit=1000", lines);
     gateway.staff("GET /admin/v1/audit/head", head.formatted(end, 0, ""));
     assertThat(cli.run("audit", "verify").out()).isEqualTo("5:" + end + "\n");
+    assertThat(cli.run("audit", "verify", "--json").out())
+        .isEqualToIgnoringWhitespace(
+            "{\"first_line\":1,\"last_line\":5,\"digest\":\"" + end + "\"}");
 
     gateway.staff(
         "GET /admin/v1/audit?after=0&limit=1000", lines.substring(lines.indexOf('\n') + 1));

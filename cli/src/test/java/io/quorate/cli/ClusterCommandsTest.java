@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fake.FakeGateway;
@@ -222,6 +223,9 @@ class ClusterCommandsTest {
     String command = "echo $QUORATE_NODE >> " + restarted;
     assertThat(cli.run("cluster", "roll", "--restart", command).out()).contains("cluster  ok");
     assertThat(restarted).hasContent("n2");
+    Process json = cli.process("cluster", "roll", "--restart", "echo noise", "--json").start();
+    assertThat(json.getInputStream()).asString(UTF_8).startsWith("{").doesNotContain("noise");
+    assertThat(json.getErrorStream()).asString(UTF_8).contains("noise");
     assertThat(cli.run("cluster", "roll", "--restart", "true").err())
         .contains("waiting until n2 is back")
         .doesNotContain("restart n2 now");

@@ -68,6 +68,15 @@ class VersionCommandsTest {
   }
 
   @Test
+  void aDiffIsAlsoJson() {
+    history(put(8, "new", false), put(7, "old", false));
+
+    assertThat(kv("diff k --json").out())
+        .startsWith("{")
+        .contains("\"old_revision\" : 7", "\"new_revision\" : 8", "-old\\n", "+new\\n");
+  }
+
+  @Test
   void aScanHasAuthorsWhichAnImportIgnores() {
     gateway.respond("/v1/kv", json("{'items':[{'key':'k','value':'v'," + BY_KEY + "}]}"));
     Cli.Result scan = kv("scan -o jsonl");

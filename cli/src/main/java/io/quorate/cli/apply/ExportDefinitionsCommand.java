@@ -1,5 +1,6 @@
 package io.quorate.cli.apply;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.GatewayCommand;
@@ -40,6 +41,9 @@ public final class ExportDefinitionsCommand extends GatewayCommand {
       description = "Print only this tenant, and no issuers; can be repeated.")
   List<String> tenants = new ArrayList<>();
 
+  @Option(names = "--json", description = "Print JSON, which `apply` also reads.")
+  boolean json;
+
   @Override
   public Integer call() {
     QuorateClient client = client(Audience.ANY);
@@ -66,7 +70,8 @@ public final class ExportDefinitionsCommand extends GatewayCommand {
           .filter(exported::contains)
           .forEach(tenant -> warnOfBlocks(client, tenant));
     }
-    shell.out().print(Yaml.document(DefinitionText.tree(file)));
+    JsonNode tree = DefinitionText.tree(file);
+    shell.out().print(json ? tree.toPrettyString() + "\n" : Yaml.document(tree));
     return ExitCode.OK;
   }
 

@@ -177,7 +177,7 @@ public final class AuditCommand extends CommandGroup {
         "  quorate audit verify audit.ndjson --expect 1204:5feceb66ffc8..."
       })
   void verify(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Option(
               names = "--tenant",
               paramLabel = "NAME",
@@ -219,8 +219,13 @@ public final class AuditCommand extends CommandGroup {
     shell.say(
         "Lines %s to %s are intact. Save this elsewhere for --expect:"
             .formatted(first.getSequence() + 1, last.getSequence()));
-    shell.out().println(last.getSequence() + ":" + AuditLine.hex(last.getDigest()));
+    options.print(
+        new Verified(first.getSequence() + 1, last.getSequence(), AuditLine.hex(last.getDigest())),
+        verified -> verified.lastLine() + ":" + verified.digest());
   }
+
+  /** The intact lines of a log, with the digest of the last. */
+  record Verified(long firstLine, long lastLine, String digest) {}
 
   @Command(
       name = "settings",

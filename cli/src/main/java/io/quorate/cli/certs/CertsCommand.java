@@ -39,6 +39,9 @@ import picocli.CommandLine.Parameters;
 public final class CertsCommand extends CommandGroup {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
+  /** The certificate that a command has written. */
+  record Written(String file) {}
+
   /** The directory of the CA and its issued certificates. */
   static final class Directory {
     @Option(
@@ -59,6 +62,7 @@ public final class CertsCommand extends CommandGroup {
       },
       footer = {"  quorate certs ca", "  quorate certs ca --rotate", "  quorate certs ca --retire"})
   void ca(
+      @Mixin OutputOptions output,
       @Mixin Directory directory,
       @Option(
               names = "--rotate",
@@ -88,7 +92,7 @@ public final class CertsCommand extends CommandGroup {
     } else {
       authority.create();
     }
-    shell.out().println(authority.certificateFile());
+    output.print(shell, new Written(authority.certificateFile().toString()), Written::file);
   }
 
   @Command(
@@ -105,6 +109,7 @@ public final class CertsCommand extends CommandGroup {
         "  quorate certs issue client reports --days 30"
       })
   void issue(
+      @Mixin OutputOptions output,
       @Parameters(index = "0", paramLabel = "KIND", description = "node, gateway or client.")
           CertificateKind holder,
       @Parameters(index = "1", paramLabel = "NAME", description = "A node's id, or any name.")
@@ -147,7 +152,7 @@ public final class CertsCommand extends CommandGroup {
             isHere ? List.of("localhost") : Objects.requireNonNullElse(hosts, List.of()),
             isHere ? List.of("127.0.0.1", "::1") : Objects.requireNonNullElse(addresses, List.of()),
             Duration.ofDays(days));
-    shell.out().println(file);
+    output.print(shell, new Written(file.toString()), Written::file);
   }
 
   @Command(

@@ -2,11 +2,14 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
+import io.quorate.cli.output.OutputOptions;
 import io.quorate.model.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate hash-password}: hashes the initial admin password, so that nodes never see it. */
@@ -27,9 +30,12 @@ public final class HashPasswordCommand extends ShellCommand implements Callable<
       description = "Read the password from a file.")
   Path passwordFile;
 
+  @Mixin OutputOptions output = new OutputOptions();
+
   @Override
   public Integer call() throws IOException {
-    shell.out().println(Passwords.hash(shell.readSecret(passwordFile)));
+    String hash = Passwords.hash(shell.readSecret(passwordFile));
+    output.print(shell, Map.of("hash", hash), result -> hash);
     return ExitCode.OK;
   }
 }

@@ -2,8 +2,9 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
-import io.quorate.cli.context.GatewayCommand;
+import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.diff.ValueDiff;
+import io.quorate.cli.output.Format;
 import io.quorate.client.KeyValue;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "value. Exit code 3: there is no such row."
     },
     footer = {"  quorate kv diff config/checkout", "  quorate kv diff config/checkout 3 2"})
-final class DiffCommand extends GatewayCommand {
+final class DiffCommand extends ResultCommand {
   @Mixin KeyOption keys = new KeyOption();
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
@@ -43,6 +44,8 @@ final class DiffCommand extends GatewayCommand {
   @Option(names = "--raw", description = "Don't indent JSON that is stored on one line.")
   boolean isRaw;
 
+  record Difference(long oldRevision, long newRevision, String diff) {}
+
   @Override
   public Integer call() {
     UsageChecks.check(oldRow > 0 && newRow > 0, "rows are numbered from 1");
@@ -54,12 +57,14 @@ final class DiffCommand extends GatewayCommand {
     HistoryRow old = find(rows, oldRow);
     HistoryRow next = find(rows, newRow);
     String diff = ValueDiff.of(value(old), value(next), !isRaw);
-    shell.out().println("--- " + old.label());
-    shell.out().println("+++ " + next.label());
     // On a terminal, the control characters of a value could hide a change.
-    shell
-        .out()
-        .print(shell.outIsTerminal() ? diff.replaceAll("[\\p{Cc}&&[^\\n\\t]]", "\uFFFD") : diff);
+    String shown = shell.outIsTerminal() ? diff.replaceAll("[\\p{Cc}&&[^\\n\\t]]", "\uFFFD") : diff;
+    if (format() == null || format() == Format.TABLE) {
+      shell.out().print("--- " + old.label() + "\n+++ " + next.label() + "\n" + shown);
+    } else {
+      print(
+          new Difference(old.entry().revision(), next.entry().revision(), diff), Difference::diff);
+    }
     if (diff.isEmpty()) {
       shell.say("The values are equal.");
     }

@@ -8,11 +8,13 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.SavedSessions;
 import io.quorate.cli.machine.MachineState.Origin;
 import io.quorate.cli.machine.MachineState.Stage;
+import io.quorate.cli.output.JsonOutput;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupFileRequests.AcceptBackup;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MachineRequests.CreateMachineToken;
+import io.quorate.client.admin.MachineTokenInfo;
 import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.model.access.Principal;
@@ -28,9 +30,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,6 +63,9 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
 
   @Mixin MachineOptions options = new MachineOptions();
   @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Option(names = "--json", description = "Print the tokens for further machines as JSON.")
+  boolean json;
 
   @Option(
       names = "--recovery-file",
@@ -392,11 +399,14 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       shell.say(
           "\nThe cluster survives no failure until it has three machines. Within an hour, run one of these commands on each further machine:");
     }
-    for (int i = 0; i < missing; i++) {
-      shell
-          .out()
-          .println(
-              MachineCommand.joinCommand(admin.call(new CreateMachineToken(null, null, null))));
+    List<MachineTokenInfo> tokens =
+        IntStream.range(0, missing)
+            .mapToObj(i -> admin.call(new CreateMachineToken(null, null, null)))
+            .toList();
+    if (json) {
+      shell.out().println(JsonOutput.tree(Map.of("items", tokens)).toPrettyString());
+    } else {
+      tokens.forEach(token -> shell.out().println(MachineCommand.joinCommand(token)));
     }
     shell.out().flush();
   }

@@ -31,6 +31,9 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
   @Mixin Confirmation confirmation = new Confirmation();
   @Mixin DryRun dryRun = new DryRun();
 
+  @Option(names = "--json", hidden = true)
+  boolean json;
+
   @Option(
       names = "--recovery-file",
       paramLabel = "FILE",

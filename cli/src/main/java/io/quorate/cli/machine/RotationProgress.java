@@ -153,7 +153,7 @@ final class RotationProgress {
     if (options.onNewCa == null) {
       return;
     }
-    ProcessBuilder builder = new ProcessBuilder("sh", "-c", options.onNewCa).inheritIO();
+    ProcessBuilder builder = Shell.script(options.onNewCa, options.json).inheritIO();
     Shell.restoreLocale(builder.environment());
     builder.environment().put("QUORATE_CA_FILE", authorities.toString());
     int exitCode = builder.start().waitFor();

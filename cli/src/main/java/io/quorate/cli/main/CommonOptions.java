@@ -6,8 +6,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Lets commands take {@code --version}, and {@code --yes} even if they never ask. No other option
- * is ignored, since a script relies on {@code --wait} and {@code --dry-run}.
+ * Lets commands take {@code --version}, {@code --yes} even if they never ask, and {@code --json}
+ * even if they print nothing or always print JSON. No other option is ignored, since a script
+ * relies on {@code --wait} and {@code --dry-run}.
  */
 final class CommonOptions {
   /**
@@ -21,6 +22,20 @@ final class CommonOptions {
           "quorate elect",
           "quorate run",
           "quorate kv pull");
+
+  /** Their standard output can have a file, a script, a log, or the output of another program. */
+  private static final Set<String> WITHOUT_JSON =
+      Set.of(
+          "quorate backup download",
+          "quorate backup extract",
+          "quorate snapshot download",
+          "quorate completion",
+          "quorate run",
+          "quorate kv pull",
+          "quorate dev",
+          "quorate test-server",
+          "quorate node",
+          "quorate gateway");
 
   private CommonOptions() {}
 
@@ -47,8 +62,17 @@ final class CommonOptions {
           spec.qualifiedName().startsWith("quorate kv")
               ? new String[] {"--yes"}
               : new String[] {"--yes", "-y"};
-      spec.addOption(OptionSpec.builder(names).arity("0").type(boolean.class).hidden(true).build());
+      spec.addOption(ignored(names));
+    }
+    if (spec.subcommands().isEmpty()
+        && spec.findOption("--json") == null
+        && !WITHOUT_JSON.contains(spec.qualifiedName())) {
+      spec.addOption(ignored("--json"));
     }
     command.getSubcommands().values().stream().distinct().forEach(sub -> addTo(sub, args));
+  }
+
+  private static OptionSpec ignored(String... names) {
+    return OptionSpec.builder(names).arity("0").type(boolean.class).hidden(true).build();
   }
 }

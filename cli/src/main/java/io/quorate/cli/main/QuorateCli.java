@@ -81,6 +81,7 @@ import picocli.CommandLine.ScopeType;
       "  quorate status",
       "",
       "The cluster's operators are the users of the tenant \"system\".",
+      "With --json, a command prints only JSON on standard output, or nothing if it has no result.",
       "",
       "Exit codes: 0 ok, 1 error, 2 usage, 3 not found, 4 not allowed, 5 unavailable, 6 conflict,",
       "7 confirmation needed, 8 degraded, 9 differences, 124 timeout, 130 interrupted."
