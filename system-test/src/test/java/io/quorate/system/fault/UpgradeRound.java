@@ -20,8 +20,8 @@ import java.util.Map;
 
 /**
  * Runs some steps of an upgrade under all workloads, and then checks their histories. The load
- * stops for that check, because checksums can be compared only at equal applied indexes. The bank
- * must have been opened. For one thread.
+ * stops for that check, because checksums can be compared only at equal applied indexes. For one
+ * thread.
  */
 record UpgradeRound(
     NetworkedCluster cluster, List<SignedInGateway> endpoints, LoadKeys keys, long seed) {
@@ -29,21 +29,41 @@ record UpgradeRound(
   private static final int OPERATIONS = 300;
   private static final int TRANSFERS = 20;
 
-  /** What happens under the load. */
-  interface Steps {
-    void run(Load load) throws Exception;
+  /** What happens under a load. */
+  interface Steps<T> {
+    void run(T load) throws Exception;
   }
 
   /** The running workloads. */
   record Load(RegisterLoad registers, TransferLoad transfers, BankAudit audit) {
     void awaitProgress() throws InterruptedException {
-      long wanted = registers.recorder().known() + OPERATIONS;
       transfers.awaitMore(TRANSFERS);
-      Await.until("operations succeed", registers.recorder()::known, known -> known >= wanted);
+      UpgradeRound.awaitProgress(registers);
     }
   }
 
-  void run(Steps steps) throws Exception {
+  static void awaitProgress(RegisterLoad registers) throws InterruptedException {
+    long wanted = registers.recorder().known() + OPERATIONS;
+    Await.until("operations succeed", registers.recorder()::known, known -> known >= wanted);
+  }
+
+  /** The bank must have been opened. */
+  void run(Steps<Load> steps) throws Exception {
+    runWithinShards(
+        registers -> {
+          try (TransferLoad transfers = new TransferLoad(endpoints, seed);
+              BankAudit audit =
+                  new BankAudit(
+                      endpoints, cluster.nodeAddresses(), System.currentTimeMillis(), seed)) {
+            Load load = new Load(registers, transfers, audit);
+            load.awaitProgress();
+            steps.run(load);
+          }
+        });
+  }
+
+  /** Leaves out the bank, whose transactions over several shards the oldest releases reject. */
+  void runWithinShards(Steps<RegisterLoad> steps) throws Exception {
     try (WatchLoad watchers = new WatchLoad(endpoints, keys, seed)) {
       WatchJudge.Histories histories = underLoad(steps);
       Tally tally = new Tally(seed);
@@ -57,20 +77,16 @@ record UpgradeRound(
     assertThat(cluster.replicaFailures()).isEmpty();
   }
 
-  private WatchJudge.Histories underLoad(Steps steps) throws Exception {
+  private WatchJudge.Histories underLoad(Steps<RegisterLoad> steps) throws Exception {
     RegisterLoad registers = new RegisterLoad(endpoints, keys, seed, RegisterLoad.Mix.ALL);
     registers.pace(CLIENT_PAUSE);
     TransactionLoad transactions = new TransactionLoad(endpoints, keys, seed);
     ExpiryLoad expiries = new ExpiryLoad(endpoints, keys, seed);
     try (registers;
         transactions;
-        expiries;
-        TransferLoad transfers = new TransferLoad(endpoints, seed);
-        BankAudit audit =
-            new BankAudit(endpoints, cluster.nodeAddresses(), System.currentTimeMillis(), seed)) {
-      Load load = new Load(registers, transfers, audit);
-      load.awaitProgress();
-      steps.run(load);
+        expiries) {
+      awaitProgress(registers);
+      steps.run(registers);
     }
     expiries.awaitEnds(endpoints.get(0));
     return new WatchJudge.Histories(

@@ -12,6 +12,9 @@ public final class OlderBuild {
   /** The commit of the last release, which is 0.7.0. */
   public static final String LAST_RELEASE = "ac59a945";
 
+  /** The commit of release 0.1.0. */
+  public static final String OLDEST_RELEASE = "f94122fc";
+
   private static final Duration DEADLINE = Duration.ofMinutes(20);
 
   private OlderBuild() {}

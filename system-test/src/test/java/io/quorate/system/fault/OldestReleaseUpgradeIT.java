@@ -1,9 +1,10 @@
-package io.quorate.system.fault.transaction;
+package io.quorate.system.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.system.fault.transaction.TransactionCalls;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.OlderBuild;
@@ -11,13 +12,14 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.net.FaultTools;
 import io.quorate.system.harness.net.NetworkedCluster;
+import io.quorate.system.workload.LoadKeys;
+import io.quorate.system.workload.RegisterLoad;
 import io.quorate.system.workload.RegisterLoad.SignedInGateway;
 import io.quorate.system.workload.transaction.Bank;
-import io.quorate.system.workload.transaction.TransactionLoad;
-import io.quorate.system.workload.transaction.TransferLoad;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -25,75 +27,86 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A rolling upgrade under load from a release without transactions over several shards, and without
- * authors. {@code -Dupgrade.from} names another commit, or a directory with its jars.
+ * Upgrades a cluster of the oldest release under load, one process after the other. Old and new
+ * nodes lead in turn. Features that change the stored data must begin only with the last node.
+ *
+ * <p>{@code -Dupgrade.from} names another release without transactions over several shards, or a
+ * directory with its jars. {@code -Dfault.seed=N} replays the clients' choices.
  */
 @LongTest
-final class TransactionUpgradeIT {
-  private static final String RELEASE = System.getProperty("upgrade.from", "be095d76");
+final class OldestReleaseUpgradeIT {
+  private static final String RELEASE =
+      System.getProperty("upgrade.from", OlderBuild.OLDEST_RELEASE);
   private static final long SEED = Long.getLong("fault.seed", System.nanoTime());
   private static final String PROBES = "probe/";
   private static final int PROBE_KEYS = 32;
 
   @AutoClose private NetworkedCluster cluster;
   private List<SignedInGateway> endpoints;
+  private SignedInGateway upgraded;
+  private SignedInGateway released;
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void transactionsOverSeveralShardsBeginWithTheLastNode() throws Exception {
+  void clientsKeepTheirGuaranteesAndNewFeaturesWaitForTheLastNode() throws Exception {
     FaultTools.require();
+    System.out.println("seed " + SEED);
     cluster =
         NetworkedCluster.start(
-            "transaction-upgrade",
+            "oldest-upgrade",
             NetworkedCluster.Options.DEFAULT
                 .withFastStart()
                 .withOlderBuild(OlderBuild.jars(RELEASE)));
     endpoints = TransactionCalls.endpoints(cluster);
-    SignedInGateway upgraded = endpoints.get(0);
-    SignedInGateway released = endpoints.get(1);
-
+    upgraded = endpoints.get(0);
+    released = endpoints.get(1);
+    Map<String, String> tags;
     try (KvApi kv = kv(released)) {
       kv.put("earlier", "before the upgrade");
+      tags = kv.tagsOfGroups(cluster.groups(), 4);
     }
-    TransactionLoad ofOneShard = new TransactionLoad(endpoints, TransactionCalls.keys("one"), SEED);
-    try (ofOneShard) {
-      for (String process : List.of("gw1", "n1", "n2")) {
-        cluster.upgrade(process);
-        assertRejected(upgraded);
-        assertRejected(released);
-      }
-      cluster.upgrade("n3");
-      assertRejected(released);
-      Await.until(
-          "the format level has risen",
-          () -> probe(upgraded),
-          response -> response.status() == 200);
-      try (KvApi kv = kv(released)) {
-        assertThat(kv.send("GET", "/v1/kv/" + PROBES + 0, new byte[0]).text()).isEqualTo("written");
-        kv.put("unsigned", "through the released gateway");
-      }
-      try (KvApi kv = kv(upgraded)) {
-        assertThat(author(kv, PROBES + 0)).hasValue("admin");
-        assertThat(author(kv, "unsigned")).isEmpty();
-        assertThat(author(kv, "earlier")).isEmpty();
-      }
-      cluster.upgrade("gw2");
-    }
-    ListJudge.judge(ofOneShard.recorder(), endpoints);
+
+    new UpgradeRound(cluster, endpoints, new LoadKeys("upgrade", tags), SEED)
+        .runWithinShards(this::upgrade);
 
     TransactionCalls.transact(endpoints, Bank.opening());
-    TransactionLoad ofAnyKeys =
-        new TransactionLoad(
-            endpoints, TransactionCalls.keys("any"), TransactionLoad.Reach.ANY_KEYS, SEED);
-    try (ofAnyKeys;
-        TransferLoad transfers = new TransferLoad(endpoints, SEED)) {
-      transfers.awaitMore(50);
-    }
-    ListJudge.judge(ofAnyKeys.recorder(), endpoints);
+    new UpgradeRound(cluster, endpoints, new LoadKeys("after", tags), SEED).run(load -> {});
     try (KvApi kv = kv(released)) {
       Bank.requireWhole("the upgraded cluster", kv.scan(Bank.PREFIX));
     }
     cluster.health().awaitAgreement();
+  }
+
+  private void upgrade(RegisterLoad load) throws Exception {
+    for (String process : List.of("gw1", "n1", "n2")) {
+      cluster.upgrade(process);
+      for (String leader : List.of("n1", "n3")) {
+        cluster.admin("gw1").makeLeaderOfAllGroups(leader);
+        UpgradeRound.awaitProgress(load);
+        assertRejected(upgraded);
+        assertRejected(released);
+      }
+    }
+    cluster.upgrade("n3");
+    assertRejected(released);
+    Await.until(
+        "the format level has risen", () -> probe(upgraded), response -> response.status() == 200);
+    UpgradeRound.awaitProgress(load);
+    assertOnlyNewWritesHaveAuthors();
+    cluster.upgrade("gw2");
+    UpgradeRound.awaitProgress(load);
+  }
+
+  private void assertOnlyNewWritesHaveAuthors() throws IOException {
+    try (KvApi kv = kv(released)) {
+      assertThat(kv.send("GET", "/v1/kv/" + PROBES + 0, new byte[0]).text()).isEqualTo("written");
+      kv.put("unsigned", "through the released gateway");
+    }
+    try (KvApi kv = kv(upgraded)) {
+      assertThat(author(kv, PROBES + 0)).hasValue("admin");
+      assertThat(author(kv, "unsigned")).isEmpty();
+      assertThat(author(kv, "earlier")).isEmpty();
+    }
   }
 
   private static Optional<String> author(KvApi kv, String key) throws IOException {
