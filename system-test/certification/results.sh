@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # system-test/certify sets the options.
 # Runs the checks of system-test/certify, and keeps their results. A check is a line with a name, tags and a command.
 #
-# results.txt only grows. A line has a commit, a check, a result, the seconds and the checksum of the check's command. An attempt first
-# appends the result "started", so one that is killed leaves a trace. A run needs no other file to continue.
+# results.txt only grows. A line has a commit, a check, a result, the seconds, the checksum of the check's command, and the time of
+# its end. An attempt first appends the result "started", so one that is killed leaves a trace. A run needs no other file to continue.
 
 skips=system-test/certification/skips.txt
 work=$PWD/system-test/target
@@ -98,7 +98,7 @@ record_result() {
     echo "$name does not count, because the checkout or its jars have changed; see git status" >&2
     exit 1
   fi
-  echo "$commit $name $result $took $(checksum_of "$name")" >>"$results/results.txt"
+  echo "$commit $name $result $took $(checksum_of "$name") $(date +%s)" >>"$results/results.txt"
   echo "$name: $result after $took s"
   if [ $result = failed ]; then keep_evidence "$name" "${log%.log}"; else remove_tree "$(clusters_of "$name")"; fi
 }
@@ -121,11 +121,17 @@ run_checks() {
   await_at_most 0 record_result
 }
 
+# Prints for how long at least one attempt ran. Usage: elapsed RESULTS_FILE
+elapsed() {
+  awk '$6 { print $6 - $4, $6 }' "$1" | sort -n | awk '
+    { if ($1 > end) end = $1; if ($2 > end) { sum += $2 - end; end = $2 } }
+    END { printf "%d h %d min\n", sum / 3600, sum % 3600 / 60 }'
+}
+
 # Prints the results of the checks on standard input, of $1 in all, and every attempt that did not pass. Fails unless all have passed.
 summarize() {
   local name lines
   lines=$(while read -r name _; do echo "$name $(result_of "$name")"; done)
-  echo
   awk '
     { result = $2 ($3 != "" ? " on " $3 : ""); count[result]++; if ($2 != "passed") names[result] = names[result] " " $1 }
     END { for (result in count) print count[result], result (result in names ? ":" names[result] : "") }' <<<"$lines" | sort -k2
@@ -133,6 +139,7 @@ summarize() {
     { open[$2 " on " $1] += $3 == "started" ? 1 : -1 }
     $3 ~ /failed|skipped/ { print "attempt " $3 ": " $2 " on " $1 }
     END { for (attempt in open) if (open[attempt] > 0) print "attempt not finished: " attempt }' "$results/results.txt"
+  echo "All attempts together took $(elapsed "$results/results.txt")."
   if grep -qv ' passed ' <<<"$lines"; then
     echo "Commit $commit is not certified."
     return 1

@@ -139,6 +139,21 @@ final class CertificationTest {
   }
 
   @Test
+  void theTimeCountsOverlapsOnceAndPausesNever() throws Exception {
+    Files.writeString(
+        directory.resolve("results.txt"),
+        """
+        first B started 0
+        first B passed 600 1 10900
+        first C failed 3600 1 13600
+        first D passed 600 1 13900
+        first C passed 120 1 90000
+        """);
+
+    assertThat(certify("minutes=0", PASSES).out()).contains("together took 1 h 7 min.");
+  }
+
+  @Test
   void anUnknownNameIsRejected() throws Exception {
     assertThat(certify("names=(long lon)", PASSES).exitCode()).isEqualTo(2);
   }
