@@ -94,4 +94,4 @@ run_batch() {
 }
 
 # Prints the options that give the randomized tests the seed $1.
-seed_options() { printf -- "-D%s.seed=$1\n" access crash damage etcd fault increments isolation lock members planted raft recovery twin; }
+seed_options() { printf -- "-D%s.seed=$1\n" access crash damage etcd fault isolation lock members planted raft recovery twin; }

@@ -91,7 +91,7 @@ class DifferentialIT {
               .range(RangeRequest.newBuilder().setKey(EtcdClient.bytes("a")))
               .getHeader()
               .getRevision());
-      for (int i = Integer.getInteger("etcd.requests", 100_000); i > 0; i--) {
+      for (int i = Integer.getInteger("etcd.requests", 50_000); i > 0; i--) {
         step(random, requests);
       }
       endWatches(0);

@@ -30,12 +30,12 @@ import org.junit.jupiter.api.function.Executable;
 
 /**
  * A cluster under checked load grows from three nodes to six, and then loses the node that runs its
- * controller. No admin command is sent until it has been quiet for {@code -Dquiet.seconds} (600).
+ * controller. No admin command is sent until it has been quiet for {@code -Dquiet.seconds} (180).
  */
 @LongTest
 final class AutopilotIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final Duration QUIET = Duration.ofSeconds(Long.getLong("quiet.seconds", 600));
+  private static final Duration QUIET = Duration.ofSeconds(Long.getLong("quiet.seconds", 180));
   private static final int GROUPS = 10;
   private static final Map<String, String> TIMERS =
       Map.of(

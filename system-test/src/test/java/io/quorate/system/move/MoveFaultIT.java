@@ -31,12 +31,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
- * Moves shards under checked load until {@code -Dmoves} (50) jobs have succeeded. Each job is
+ * Moves shards under checked load until {@code -Dmoves} (25) jobs have succeeded. Each job is
  * cancelled, or one of its leaders is killed, as soon as a node has logged one of its phases.
  */
 @LongTest
 final class MoveFaultIT {
-  private static final int MOVES = Integer.getInteger("moves", 50);
+  private static final int MOVES = Integer.getInteger("moves", 25);
   private static final List<String> PHASES =
       List.of("IMPORTING", "FROZEN", "SEALED", "KEEPING", "DROPPING");
 

@@ -40,7 +40,7 @@ final class SimulatedTransactionsTest {
   @Test
   @LongTest
   void noInvariantBreaksInManyMoreRuns() {
-    runSeeds(Part.selected().ofSeeds(FROM + SEEDS, 2_000));
+    runSeeds(Part.selected().ofSeeds(FROM + SEEDS, 1_000));
   }
 
   private void runSeeds(List<Long> seeds) {

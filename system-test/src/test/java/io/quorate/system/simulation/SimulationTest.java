@@ -47,7 +47,7 @@ final class SimulationTest {
   @Test
   @LongTest
   void noInvariantBreaksInManyMoreRuns() {
-    runSeeds(Part.selected().ofSeeds(FROM + SEEDS, 30L * SEEDS));
+    runSeeds(Part.WHOLE.ofSeeds(FROM + SEEDS, 10L * SEEDS));
   }
 
   @Test

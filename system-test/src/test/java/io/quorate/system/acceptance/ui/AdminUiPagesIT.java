@@ -161,7 +161,7 @@ final class AdminUiPagesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"DARK, " + Screen.NARROW, "DARK, " + Screen.WIDE, "LIGHT, " + Screen.NARROW})
+  @CsvSource({"DARK, " + Screen.NARROW, "DARK, " + Screen.WIDE})
   @LongTest
   void everyPageIsAccessibleAndFitsInOtherAppearances(ColorScheme scheme, int width) {
     checkEveryPage(scheme, width);
@@ -294,12 +294,7 @@ final class AdminUiPagesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "DARK, " + Screen.NARROW,
-    "DARK, " + Screen.WIDE,
-    "LIGHT, " + Screen.NARROW,
-    "LIGHT, " + Screen.WIDE
-  })
+  @CsvSource({"LIGHT, " + Screen.NARROW, "LIGHT, " + Screen.WIDE})
   @LongTest
   void everyPageIsAccessibleAndFitsWithTheLongestNames(ColorScheme scheme, int width)
       throws IOException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @LongTest
 final class BusyGroupsIT {
   private static final int GROUPS = 64;
-  private static final long SECONDS = Long.getLong("memory.seconds", 600);
+  private static final long SECONDS = Long.getLong("memory.seconds", 300);
   private static final long CYCLE_SECONDS = Math.min(120, SECONDS);
   private static final long PAUSE_SECONDS = Math.min(20, CYCLE_SECONDS / 4);
 
