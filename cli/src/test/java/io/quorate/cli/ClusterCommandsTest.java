@@ -825,4 +825,26 @@ class ClusterCommandsTest {
     assertThat(status.err()).contains("warning: a file is damaged");
     assertThat(status.code()).isEqualTo(6);
   }
+
+  @Test
+  void theStatusOfBackupsNamesThePeriodOfEachCountAndTheKindOfEachGap() {
+    gateway.staff(
+        "GET /admin/v1/backup-status?tenant=acme",
+        """
+        {"checked_at":"2027-01-01T12:00:00Z","archive":true,"complete":true,
+         "tenants":[{"tenant":"acme","newest_at":"2027-01-01T11:59:00Z","backup_id":"b2","gaps":2,"gap_ms":3602000,"recent_gaps":1,"recent_gap_ms":2000,
+           "ranges":[{"from":"2027-01-01T03:00:00Z","to":"2027-01-01T10:00:00Z","backup_id":"b1","gap_after":"missing"},
+                     {"from":"2027-01-01T11:00:00Z","to":"2027-01-01T11:30:00Z","backup_id":"b2","gap_after":"pause"},
+                     {"from":"2027-01-01T11:30:02Z","to":"2027-01-01T11:59:00Z","backup_id":"b2","gap_after":"pending"}]}]}
+        """);
+
+    var status = cli.run("backup", "status", "acme");
+
+    assertThat(status.out())
+        .containsPattern("GAPS SINCE BACKUP +ENCRYPTION KEY")
+        .containsPattern("b2 +1 \\(2")
+        .containsPattern("T10:00:00Z +2027-01-01T11:00:00Z .* nothing: changes are missing")
+        .containsPattern("T11:30:00Z +2027-01-01T11:30:02Z .* a pause");
+    assertThat(status.err()).contains("Gaps from 2027-01-01T03:00:00Z to 2027-01-01T11:59:00Z: 2");
+  }
 }

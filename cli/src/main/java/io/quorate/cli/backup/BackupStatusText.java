@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,14 @@ import org.jspecify.annotations.Nullable;
 final class BackupStatusText {
   private BackupStatusText() {}
 
-  /** A range, or the gap before one. */
-  private record Period(String from, String to, @Nullable String backupId) {
+  private static final Map<String, String> GAPS =
+      Map.of(
+          RestorableRange.PAUSE, "nothing: a pause, no changes are missing",
+          RestorableRange.MISSING, "nothing: changes are missing",
+          RestorableRange.PENDING, "nothing: not archived yet");
+
+  /** A range, or the gap after one. */
+  private record Period(String from, String to, String source, boolean isGap) {
     long ms() {
       return Duration.between(Instant.parse(from), Instant.parse(to)).toMillis();
     }
@@ -41,7 +48,13 @@ final class BackupStatusText {
     for (RestorableTimes times : status.tenants()) {
       if (!times.ranges().isEmpty()) {
         shell.out().println();
-        options.print(periods(), periods(times.ranges()));
+        List<Period> periods = periods(times.ranges(), status.checkedAt());
+        options.print(periods(), periods);
+        long gaps = periods.subList(0, periods.size() - 1).stream().filter(Period::isGap).count();
+        if (status.archive() && gaps > 0) {
+          shell.say(
+              "Gaps from %s to %s: %s".formatted(periods.get(0).from(), times.newestAt(), gaps));
+        }
       }
     }
     if (!status.archive()) {
@@ -69,17 +82,17 @@ final class BackupStatusText {
             "RESTORABLE TO",
             times -> Objects.requireNonNullElse(times.newestAt(), "no usable backup"))
         .text("NEWEST BACKUP", RestorableTimes::backupId)
-        .text("GAPS", BackupStatusText::gaps)
+        .text("GAPS SINCE BACKUP", BackupStatusText::gaps)
         .text(
-            "KEYS NEEDED",
+            "ENCRYPTION KEY",
             times -> times.keyIds().isEmpty() ? null : String.join(",", times.keyIds()))
         .text("LAST TEST", times -> test(times.lastTest()));
   }
 
   private static @Nullable String gaps(RestorableTimes times) {
-    return times.gaps() == 0
+    return times.recentGaps() == 0
         ? null
-        : "%s (%s)".formatted(times.gaps(), Units.duration(times.gapMs()));
+        : "%s (%s)".formatted(times.recentGaps(), Units.duration(times.recentGapMs()));
   }
 
   private static @Nullable String test(@Nullable BackupCondition last) {
@@ -91,22 +104,29 @@ final class BackupStatusText {
         .text("FROM", Period::from)
         .text("TO", Period::to)
         .text("LENGTH", period -> period.ms() == 0 ? null : Units.duration(period.ms()))
-        .text(
-            "RESTORED FROM",
-            period -> Objects.requireNonNullElse(period.backupId(), "nothing: a gap"));
+        .text("RESTORED FROM", Period::source);
   }
 
-  /** Ranges that are at most a second apart have no gap between them. */
-  private static List<Period> periods(List<RestorableRange> ranges) {
+  /**
+   * Ranges that are at most a second apart have no gap between them. The time after the last range
+   * is listed only if its changes are missing.
+   */
+  private static List<Period> periods(List<RestorableRange> ranges, String now) {
     List<Period> periods = new ArrayList<>();
-    for (RestorableRange range : ranges) {
-      if (!periods.isEmpty()) {
-        Period gap = new Period(periods.get(periods.size() - 1).to(), range.from(), null);
-        if (gap.ms() > 1_000) {
-          periods.add(gap);
-        }
+    for (int i = 0; i < ranges.size(); i++) {
+      RestorableRange range = ranges.get(i);
+      periods.add(new Period(range.from(), range.to(), range.backupId(), false));
+      boolean isLast = i == ranges.size() - 1;
+      String kind = Objects.requireNonNullElse(range.gapAfter(), "");
+      Period gap =
+          new Period(
+              range.to(),
+              isLast ? now : ranges.get(i + 1).from(),
+              GAPS.getOrDefault(kind, "nothing: a gap"),
+              true);
+      if (gap.ms() > 1_000 && (!isLast || kind.equals(RestorableRange.MISSING))) {
+        periods.add(gap);
       }
-      periods.add(new Period(range.from(), range.to(), range.backupId()));
     }
     return periods;
   }

@@ -166,6 +166,44 @@ final class ArchivedCuts {
     return OptionalLong.empty();
   }
 
+  /** Why there is no usable cut between two times, as the records of that period show it. */
+  String reasonOfPause(long beforeMs, long afterMs) throws IOException {
+    for (Segment segment : chain.segments()) {
+      if (segment.endMs() <= beforeMs) {
+        continue;
+      }
+      for (RecordedCut.Entry entry : RecordedCut.read(archive, segment)) {
+        CutRecord record = entry.record();
+        if (record.getCut().getAtMs() > beforeMs) {
+          return record.getCut().getAtMs() < afterMs
+              ? reasonToSkip(record, segment)
+              : reasonOfDelay(record);
+        }
+      }
+    }
+    return "the cluster recorded none";
+  }
+
+  private String reasonToSkip(CutRecord record, Segment segment) throws IOException {
+    List<Integer> excluded =
+        moves.narrow(record, segment).orElse(record.getCut()).getExcludedTenantsList().stream()
+            .filter(id -> tenantId == 0 || id == tenantId)
+            .toList();
+    if (excluded.isEmpty()) {
+      return "a group had no leader, or replied too slowly";
+    }
+    return record.getBusyTenantsList().containsAll(excluded)
+        ? "keys were written during the attempts to record one"
+        : "a committed transaction had not reached all its groups";
+  }
+
+  /** Only a leader that begins a new series does not know until when the previous cut held. */
+  private static String reasonOfDelay(CutRecord next) {
+    return next.getPreviousUntilMs() == 0
+        ? "the cluster was restarting or electing a leader"
+        : "the nodes replied too slowly to record one, or a leader changed";
+  }
+
   /**
    * A segment's cuts that have all groups with the backup's keys, and are not older than the
    * backup.

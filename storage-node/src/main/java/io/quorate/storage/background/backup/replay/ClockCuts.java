@@ -62,7 +62,8 @@ final class ClockCuts {
     }
     LegacyArchive.Reached reached = archive.revisionAt(revision, savedMs, ms);
     if (ms != PointInTime.LATEST && ms - reached.ms() > PointInTime.PRECISION_MS) {
-      throw PointInTime.unknownBetween(reached.ms(), reached.nextMs());
+      throw PointInTime.unknownBetween(
+          reached.ms(), reached.nextMs(), "the earlier release recorded no time then");
     }
     return reached;
   }

@@ -182,9 +182,11 @@ public record PointInTime(
             .orElseGet(saved::orElseThrow);
     if (ms - last.getAtMs() > PRECISION_MS) {
       OptionalLong next = cuts.firstAfter(ms);
-      throw next.isPresent()
-          ? unknownBetween(last.getAtMs(), next.getAsLong())
-          : notArchivedAfter(cuts.chain(), last.getAtMs());
+      if (next.isEmpty()) {
+        throw notArchivedAfter(cuts.chain(), last.getAtMs());
+      }
+      throw unknownBetween(
+          last.getAtMs(), next.getAsLong(), cuts.reasonOfPause(last.getAtMs(), next.getAsLong()));
     }
     return Optional.of(last);
   }
@@ -309,11 +311,10 @@ public record PointInTime(
             .formatted(Instant.ofEpochMilli(ms)));
   }
 
-  static QuorateException unknownBetween(long beforeMs, long afterMs) {
+  static QuorateException unknownBetween(long beforeMs, long afterMs, String reason) {
     return ErrorCode.ARCHIVE_INCOMPLETE.error(
-        ("the archive has no state between %s and %s, as during a restart or an election: choose"
-                + " one of these two times")
-            .formatted(Instant.ofEpochMilli(beforeMs), Instant.ofEpochMilli(afterMs)));
+        "the archive has no state between %s and %s, because %s: choose one of these two times"
+            .formatted(Instant.ofEpochMilli(beforeMs), Instant.ofEpochMilli(afterMs), reason));
   }
 
   static QuorateException tooFar() {

@@ -1,12 +1,14 @@
 package io.quorate.storage.background.backup.replay;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.RestorableRange;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.archive.Segment;
+import io.quorate.storage.background.backup.archive.SegmentChain;
 import io.quorate.storage.background.backup.replay.ArchivedCuts.CutSpan;
 import io.quorate.storage.background.backup.replay.SegmentRuns.Run;
 import io.quorate.storage.background.backup.store.BackupCuts;
@@ -33,8 +35,12 @@ public final class ReachableTimes {
   private final long savedMs;
   private final List<Segment> ownBranch;
 
-  /** A period that includes both ends. */
-  public record Period(long fromMs, long toMs) {}
+  /**
+   * A period that includes both ends.
+   *
+   * @param gapAfter why it ends, as in {@link RestorableRange#gapAfter}
+   */
+  public record Period(long fromMs, long toMs, String gapAfter) {}
 
   /** Usable cuts without a gap between them: a whole run, or one cut. */
   private record Piece(long fromMs, CutSpan last, Optional<Run> run) {}
@@ -74,7 +80,10 @@ public final class ReachableTimes {
     int count = countReached(pieces);
     List<Piece> reached = new ArrayList<>(pieces.subList(0, count));
     if (count == pieces.size()) {
-      return joined(reached, endMs);
+      return joined(
+          reached,
+          endMs,
+          ownBranch.isEmpty() ? gapAtEnd(List.of(cuts.chain())) : RestorableRange.PENDING);
     }
     Piece next = pieces.get(count);
     if (next.run().isPresent()) {
@@ -84,7 +93,10 @@ public final class ReachableTimes {
       next = reachedSingle < single.size() ? single.get(reachedSingle) : next;
     }
     // A cut can last until the instant of the next one, which a restore to that instant prefers.
-    return joined(reached, Math.min(endMs, next.fromMs() - 1));
+    return joined(
+        reached,
+        Math.min(endMs, next.fromMs() - 1),
+        gapBefore(next.last()).orElse(RestorableRange.PENDING));
   }
 
   private List<Piece> pieces(Run run, Segment segment) throws IOException {
@@ -116,7 +128,7 @@ public final class ReachableTimes {
     int high = pieces.size();
     for (int step = 1; low < high; step = Math.min(2 * step, pieces.size())) {
       int probe = Math.max(high - step, (low + high) / 2);
-      if (isReached(pieces.get(probe).last())) {
+      if (gapBefore(pieces.get(probe).last()).isEmpty()) {
         low = probe + 1;
       } else {
         high = probe;
@@ -125,35 +137,48 @@ public final class ReachableTimes {
     return low;
   }
 
-  private boolean isReached(CutSpan span) throws IOException {
+  /** The kind of gap that keeps the groups' archives from a cut; empty if they lead to it. */
+  private Optional<String> gapBefore(CutSpan span) throws IOException {
     try {
       if (ownBranch.isEmpty()) {
         cuts.requireNoRival(span);
       }
-      return replay.incomplete(span.cut()).isEmpty();
+      List<SegmentChain> incomplete =
+          replay.incomplete(span.cut()).stream().map(ArchivedChanges::chain).toList();
+      return incomplete.isEmpty() ? Optional.empty() : Optional.of(gapAtEnd(incomplete));
     } catch (QuorateException e) {
       if (e.code() == ErrorCode.ARCHIVE_INCOMPLETE) {
-        return false;
+        return Optional.of(RestorableRange.MISSING);
       }
       throw e;
     }
   }
 
-  private List<Period> joined(List<Piece> pieces, long endMs) {
-    List<Period> periods = new ArrayList<>(List.of(new Period(savedMs, savedMs)));
+  private static String gapAtEnd(List<SegmentChain> chains) {
+    return chains.stream().anyMatch(chain -> chain.isBroken() || chain.isTruncated())
+        ? RestorableRange.MISSING
+        : RestorableRange.PENDING;
+  }
+
+  /** A gap before a reached piece is a pause, because the archive has all changes up to there. */
+  private List<Period> joined(List<Piece> pieces, long endMs, String lastGap) {
+    List<Period> periods = new ArrayList<>();
+    long fromMs = savedMs;
+    long toMs = savedMs;
     pieces.sort(Comparator.comparingLong(Piece::fromMs));
     for (Piece piece : pieces) {
-      Period last = periods.get(periods.size() - 1);
-      long toMs = Math.min(endMs, piece.last().untilMs());
-      if (toMs <= last.toMs() || piece.fromMs() > endMs) {
-        continue;
+      if (piece.fromMs() > endMs) {
+        periods.add(new Period(fromMs, toMs, RestorableRange.PAUSE));
+        return periods;
       }
-      if (piece.fromMs() - last.toMs() <= ChangeArchive.PRECISION_MS) {
-        periods.set(periods.size() - 1, new Period(last.fromMs(), toMs));
-      } else {
-        periods.add(new Period(piece.fromMs(), toMs));
+      long untilMs = Math.min(endMs, piece.last().untilMs());
+      if (untilMs > toMs && piece.fromMs() - toMs > ChangeArchive.PRECISION_MS) {
+        periods.add(new Period(fromMs, toMs, RestorableRange.PAUSE));
+        fromMs = piece.fromMs();
       }
+      toMs = Math.max(toMs, untilMs);
     }
+    periods.add(new Period(fromMs, toMs, lastGap));
     return periods;
   }
 }

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -106,21 +107,29 @@ final class Timelines {
 
   private List<RestorableRange> ranges(BackupInfo backup, int tenantId, Reach reach)
       throws IOException {
+    long savedMs = BackupTimes.stateMs(backup);
+    if (backup.stateAt() == null) {
+      String at = Timestamps.of(savedMs);
+      return List.of(new RestorableRange(at, at, backup.backupId()));
+    }
     List<Period> periods = known.get(reach);
     if (periods == null) {
-      long savedMs = BackupTimes.stateMs(backup);
       periods =
-          backup.stateAt() == null
-              ? List.of(new Period(savedMs, savedMs))
-              : new ReachableTimes(store, backup, tenantId, cluster.ownHistory(), runs)
-                  .until(reach.endMs());
+          new ReachableTimes(store, backup, tenantId, cluster.ownHistory(), runs)
+              .until(reach.endMs());
       known.put(reach, periods);
     }
+    boolean isArchived = cluster.isArchiving() && savedMs > cluster.nowMs() - ChangeArchive.KEPT_MS;
     return periods.stream()
         .map(
             one ->
                 new RestorableRange(
-                    Timestamps.of(one.fromMs()), Timestamps.of(one.toMs()), backup.backupId()))
+                    Timestamps.of(one.fromMs()),
+                    Timestamps.of(one.toMs()),
+                    backup.backupId(),
+                    isArchived && reach.endMs() - one.toMs() >= ChangeArchive.PRECISION_MS
+                        ? one.gapAfter()
+                        : null))
         .toList();
   }
 
@@ -129,7 +138,6 @@ final class Timelines {
       List<KnownBackup> bases,
       List<RestorableRange> ranges,
       boolean hasRanges) {
-    List<Long> gaps = cluster.isArchiving() ? gapsMs(ranges) : List.of();
     SortedSet<String> keyIds = new TreeSet<>();
     bases.forEach(base -> keyIds.addAll(base.condition().keyIds()));
     if (ranges.size() > bases.size()
@@ -137,29 +145,35 @@ final class Timelines {
       keyIds.addAll(archiveKeyIds);
     }
     Optional<BackupInfo> newest = bases.stream().findFirst().flatMap(KnownBackup::usable);
+    String newestId = newest.map(BackupInfo::backupId).orElse(null);
+    LongSummaryStatistics gaps = gapsMs(ranges);
+    LongSummaryStatistics recent =
+        gapsMs(ranges.stream().filter(range -> range.backupId().equals(newestId)).toList());
     return new RestorableTimes(
         tenant.tenant().getName(),
         tenant.tenant().getTenantId(),
         ranges.isEmpty() ? null : ranges.get(ranges.size() - 1).to(),
-        newest.map(BackupInfo::backupId).orElse(null),
+        newestId,
         newest.map(BackupTimes::stateMs).map(Timestamps::of).orElse(null),
         hasRanges
             ? ranges.subList(Math.max(0, ranges.size() - MAX_RANGES), ranges.size())
             : List.of(),
-        gaps.size(),
-        gaps.stream().mapToLong(Long::longValue).sum(),
+        (int) gaps.getCount(),
+        gaps.getSum(),
         List.copyOf(keyIds),
-        tenant.lastTest());
+        tenant.lastTest(),
+        (int) recent.getCount(),
+        recent.getSum());
   }
 
-  private static List<Long> gapsMs(List<RestorableRange> ranges) {
-    return IntStream.range(1, ranges.size())
-        .mapToObj(
+  private LongSummaryStatistics gapsMs(List<RestorableRange> ranges) {
+    return IntStream.range(1, cluster.isArchiving() ? ranges.size() : 0)
+        .mapToLong(
             i ->
                 Duration.between(
                         Instant.parse(ranges.get(i - 1).to()), Instant.parse(ranges.get(i).from()))
                     .toMillis())
         .filter(ms -> ms > ChangeArchive.PRECISION_MS)
-        .toList();
+        .summaryStatistics();
   }
 }

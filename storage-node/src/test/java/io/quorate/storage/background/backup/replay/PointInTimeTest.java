@@ -157,7 +157,28 @@ class PointInTimeTest {
     cluster.archive();
 
     assertThat(restored(START + 4_000)).isEqualTo("[a] at 4000");
-    assertRefused(START + 9_000, "no state between");
+    assertRefused(START + 9_000, "because the nodes replied too slowly");
+  }
+
+  @Test
+  void theErrorOfAPauseSaysWhyItsCutsExcludeTheTenant() {
+    for (List<Integer> busy : List.of(List.of(GroupHarness.TENANT), List.<Integer>of())) {
+      cluster.put("g1", "whole");
+      long wholeMs = cluster.nowMs;
+      cluster.excluded = List.of(GroupHarness.TENANT);
+      cluster.template = CutRecord.newBuilder().addAllBusyTenants(busy).build();
+      for (int i = 0; i < 6; i++) {
+        cluster.put("g1", "half");
+      }
+      cluster.excluded = List.of();
+      cluster.template = CutRecord.getDefaultInstance();
+      cluster.put("g1", "whole");
+      cluster.archive();
+
+      assertRefused(
+          wholeMs + 2_000,
+          busy.isEmpty() ? "because a committed transaction" : "because keys were written");
+    }
   }
 
   /**
@@ -401,7 +422,9 @@ class PointInTimeTest {
     assertThat(restored(START + 3_000)).isEqualTo("[good] at 3000");
     assertThat(cluster.writer("g1").gapAtMs()).isZero();
     assertThat(cluster.writer("meta").gapAtMs()).isZero();
-    assertRefused(START + 15_000, "no state between 2026-12-31T12:00:05Z and 2026-12-31T12:00:25Z");
+    assertRefused(
+        START + 15_000,
+        "no state between 2026-12-31T12:00:05Z and 2026-12-31T12:00:25Z, because the cluster was restarting");
   }
 
   @Test

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.admin.BackupCondition;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupStatus;
+import io.quorate.client.admin.RestorableRange;
+import io.quorate.client.admin.RestorableTimes;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.backup.BackupOwners;
 import io.quorate.model.backup.UploadIds;
@@ -256,6 +258,43 @@ class StoreSurveyTest {
     store.files().delete(OF_G1, names.get(0));
     store.files().delete(OF_G1, names.get(1));
     assertThat(status().archiveLosses()).isEmpty();
+  }
+
+  private RestorableTimes allTimes() {
+    return survey.ofTenant(surveyed(), TENANT, false, () -> false).tenants().get(0);
+  }
+
+  @Test
+  void aPauseDiffersFromMissingChangesAndBothSurveysCountTheSameRecentGaps() throws IOException {
+    var unused = backUp();
+    write(6);
+    List<String> names = store.files().list(OF_G1);
+    store.files().delete(OF_G1, names.get(names.size() - 5));
+    var unusedSecond = backUp();
+    write(1);
+    cluster.advanceWithoutCuts(2_000);
+    write(1);
+
+    RestorableTimes times = allTimes();
+
+    assertThat(times.ranges())
+        .extracting(RestorableRange::gapAfter)
+        .containsExactly(RestorableRange.MISSING, RestorableRange.PAUSE, RestorableRange.PENDING);
+    assertThat(times.gaps()).isEqualTo(2);
+    assertThat(times.recentGaps()).isOne().isEqualTo(status().tenants().get(0).gaps());
+    assertThat(times.recentGapMs()).isEqualTo(2_000);
+  }
+
+  @Test
+  void noChangesAreMissingBeforeABackupThatIsMadeInAPause() throws IOException {
+    var unused = backUp();
+    write(1);
+    cluster.nowMs += 3_000;
+    var unusedSecond = backUp();
+    assertThat(allTimes().ranges().get(0).gapAfter()).isEqualTo(RestorableRange.PENDING);
+
+    write(1);
+    assertThat(allTimes().ranges().get(0).gapAfter()).isEqualTo(RestorableRange.PAUSE);
   }
 
   @Test
