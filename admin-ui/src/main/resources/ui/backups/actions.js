@@ -203,6 +203,9 @@ function laterTime(isArchived) {
   return isArchived ? [{ label: 'As of (empty: the time of the backup)', member: 'at', kind: 'time', hint }] : [];
 }
 
+/** @param {Field[]} fields */
+const folded = (fields) => fields.map((field) => ({ ...field, isFolded: true }));
+
 /** @param {Api['Backup']} backup */
 const tenantsOf = (backup) => backup.tenants.map(({ name }) => name);
 
@@ -232,9 +235,7 @@ export function restoreAction(saved, owned, isArchived) {
     ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
     fields: [
       ...(isOfCluster ? [scopeField('Tenant in the backup', 'source', tenantsOf(saved))] : []),
-      ...laterTime(isArchived),
-      PREFIX,
-      priorityField(owned),
+      ...folded([...laterTime(isArchived), PREFIX, priorityField(owned)]),
     ],
     commands: (members) => ({
       cli: `quorate restore start ${backup}${owned ? '' : ' --into TENANT'}${options(members)}`,
@@ -287,11 +288,13 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
     word: ({ target = only }) => target || 'the tenant',
     fields: [
       ...(only ? [] : [scopeField('Tenant', 'target', tenantsOf(saved))]),
-      PREFIX,
-      ...SELECTION_FIELDS,
-      ...laterTime(isArchived),
-      ...(saved.group ? [] : [ONLINE]),
-      priorityField(owned),
+      ...folded([
+        PREFIX,
+        ...laterTime(isArchived),
+        ...SELECTION_FIELDS,
+        ...(saved.group ? [] : [ONLINE]),
+        priorityField(owned),
+      ]),
     ],
     commands: ({ target = only, prefixes, patterns, online, ...members }) => ({
       cli: `quorate restore in-place ${backup} ${target}${options(members)}${selectionOptions({ prefixes, patterns })}${online ? ' --online' : ''}`,

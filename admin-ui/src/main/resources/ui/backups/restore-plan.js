@@ -7,8 +7,6 @@ import { bytes, count, dateTime, duration, list, plural } from '../components/fo
 import { firstNames } from '../components/parts.js';
 import { matchList } from '../components/selection.js';
 
-const NAMED_TENANTS = 20;
-
 /** @type {[effect: string, member: keyof Api['RestoreChanges'], words: string][]} */
 const EFFECTS = [
   ['undelete', 'undeleted', 'To bring back'],
@@ -21,7 +19,7 @@ const EFFECTS = [
 export function restorePlan(plan) {
   const { comparison, prefix, at } = plan;
   if (plan.obstacle) return html`<p class="invalid">The restore can't run: ${plan.obstacle}.</p>`;
-  return html`${comparison ? differences(comparison) : nothing}${matchList('Selected keys', comparison?.selectors ?? [])}${matchList('Matched prefixes', comparison?.matched_prefixes ?? [])}${tenantList(plan.tenants ?? [])}
+  return html`${comparison ? differences(comparison) : nothing}
     <ul>
       <li>
         The backup is of ${dateTime(plan.created_at)} and has ${plural(plan.keys, 'key')}, ${bytes(plan.size_bytes)}.
@@ -32,12 +30,12 @@ export function restorePlan(plan) {
           ? html`<li class="warn">Up to ${plural(plan.replaced_keys, 'current key')} can be changed or deleted.</li>`
           : nothing
       }
-      ${plan.warning ? html`<li class="warn">Warning: ${plan.warning}.</li>` : nothing}
       <li>
         The restore takes about
         ${duration(1000 * plan.estimated_seconds)}${prefix || comparison?.selectors?.length ? ' or less' : ''}${at ? ', and more for the changes' : ''}.
       </li>
-    </ul>`;
+    </ul>
+    ${matchList('Selected keys', comparison?.selectors ?? [])}${matchList('Matched prefixes', comparison?.matched_prefixes ?? [])}${tenantList(plan.tenants ?? [])}`;
 }
 
 /** @typedef {NonNullable<Api['RestorePlan']['tenants']>[number]} PlannedTenant */
@@ -46,21 +44,15 @@ export function restorePlan(plan) {
 function tenantList(tenants) {
   if (tenants.length === 0) return nothing;
   const isPartial = (/** @type {PlannedTenant} */ tenant) => !!(tenant.skipped || tenant.other_shards);
-  const sorted = tenants.toSorted((one, other) => Number(isPartial(other)) - Number(isPartial(one)));
-  const further = sorted.slice(NAMED_TENANTS);
-  return html`<ul>
-      ${sorted.slice(0, NAMED_TENANTS).map(tenantLine)}
+  const partial = tenants.filter(isPartial);
+  return html`<details>
+    <summary>
+      ${plural(tenants.length, 'tenant')}${partial.length > 0 ? `, ${count(partial.length)} not restored completely` : ''}
+    </summary>
+    <ul>
+      ${[...partial, ...tenants.filter((tenant) => !isPartial(tenant))].map(tenantLine)}
     </ul>
-    ${
-      further.length > 0
-        ? html`<details>
-            <summary>${plural(further.length, 'more tenant')}</summary>
-            <ul>
-              ${further.map(tenantLine)}
-            </ul>
-          </details>`
-        : nothing
-    }`;
+  </details>`;
 }
 
 /** @param {PlannedTenant} tenant */

@@ -43,7 +43,6 @@ function planned(plan) {
       )}
     ${plan.total_moves > MAX_LISTED ? html`<li>${count(plan.total_moves)} moves are needed in all.</li>` : nothing}
     <li>About ${bytes(plan.copy_bytes)} are copied.</li>
-    ${plan.warnings.map((warning) => html`<li class="warn">${warning}</li>`)}
   </ul>`;
 }
 

@@ -61,6 +61,7 @@ import { asCommands } from './parts.js';
  * @property {string} [hint]
  * @property {'text' | 'time' | 'lines' | 'rows' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants'} [kind]
  * @property {boolean} [required]
+ * @property {boolean} [isFolded] whether it is among the options that follow the plan
  * @property {(members: Members) => boolean} [applies] whether it is shown and sent, given the other fields
  * @property {string[][]} [choices] pairs of a value and its words
  * @property {(value: string) => Field[] | Promise<Field[]>} [dependents] the fields that follow a value of this one
@@ -141,6 +142,9 @@ class ChangeDialog extends Dialog {
     const json = JSON.stringify(body);
     if (!preview || json === this.previewed) return;
     this.previewed = json;
+    // The options below the plan must not move while the user types.
+    const shown = /** @type {HTMLElement | null} */ (this.querySelector('.preview'));
+    shown?.style.setProperty('--last-height', `${shown.offsetHeight}px`);
     this.foreseen = null;
     this.planId = null;
     this.problem = null;
@@ -285,7 +289,20 @@ class ChangeDialog extends Dialog {
 
   /** The confirmation is always in sight, but what it confirms may be scrolled away. */
   revealPlan() {
-    for (const selector of ['.preview', '.warn']) this.querySelector(selector)?.scrollIntoView({ block: 'nearest' });
+    this.querySelector('.preview')?.scrollIntoView({ block: 'nearest' });
+  }
+
+  warnings() {
+    const { foreseen } = this;
+    const groups = this.plan ?? [];
+    return [
+      this.action.warning?.(this.members) ?? '',
+      foreseen?.warning ? `Warning: ${foreseen.warning}.` : '',
+      ...(foreseen?.warnings ?? []),
+      ...groups.flatMap(({ group_id: id, warnings }) =>
+        warnings.map((warning) => (groups.length > 1 ? `${id}: ${warning}` : warning)),
+      ),
+    ].filter((warning) => warning);
   }
 
   word() {
@@ -311,21 +328,27 @@ class ChangeDialog extends Dialog {
   }
 
   form() {
-    const { input, fields, commands } = this.action;
-    const warning = this.action.warning?.(this.members);
+    const { input, fields = [], commands } = this.action;
+    const folded = fields.filter((field) => field.isFolded);
     const shown = (/** @type {Field} */ field) =>
       (field.applies?.(this.members) ?? true) ? fieldInput(field) : nothing;
     return html`${input ? this.typedField(input.label) : nothing}
-      ${(fields ?? []).map((field) => [field, ...(this.dependents[field.member]?.fields ?? [])].map(shown))}
-      <div role="status">
-        ${this.preview()} ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
-      </div>
+      ${fields.filter((field) => !field.isFolded).map((field) => [field, ...(this.dependents[field.member]?.fields ?? [])].map(shown))}
+      <div role="status">${this.preview()}</div>
+      ${
+        folded.length > 0
+          ? html`<details class="options">
+              <summary>More options</summary>
+              ${folded.map(shown)}
+            </details>`
+          : nothing
+      }
       ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}`;
   }
 
   preview() {
     if (!this.foreseen && !this.previewing) return nothing;
-    return html`<div class="plan preview">
+    return html`<div class="plan preview" aria-busy=${this.previewing}>
       ${this.foreseen ? this.action.preview?.show(this.foreseen) : 'Planning…'}
     </div>`;
   }
@@ -348,7 +371,6 @@ class ChangeDialog extends Dialog {
                 ? html`<li>${bytes(group.copy_bytes)} are copied. Reads and writes continue.</li>`
                 : nothing
             }
-            ${group.warnings.map((warning) => html`<li class="warn">${warning}</li>`)}
           </ul>
         </div>`,
     );

@@ -3,7 +3,11 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { asApiError } from '../api/api.js';
+import { icon } from './icons.js';
 import { refusal } from './parts.js';
+
+/** More warnings than these scroll, and so the keyboard must reach them. */
+const SHOWN_WARNINGS = 2;
 
 /** Emits `closed`, which bubbles. */
 export class Dialog extends LitElement {
@@ -64,6 +68,11 @@ export class Dialog extends LitElement {
     }
   }
 
+  /** The sentences that the user must see before confirming. They stay in sight while the content scrolls. */
+  warnings() {
+    return /** @type {string[]} */ ([]);
+  }
+
   /**
    * @param {string} title @param {unknown} content @param {unknown} buttons null when the work is done
    * @param {(form: FormData) => unknown} submit @param {unknown} [rest] the content that follows the problem
@@ -74,11 +83,15 @@ export class Dialog extends LitElement {
       event.preventDefault();
       if (!this.busy && buttons) submit(new FormData(event.currentTarget));
     };
+    const warnings = this.warnings();
     // It is opened again, because preventing `cancel` would stop only the first Escape.
     const closed = () => (this.isWriting ? this.querySelector('dialog')?.showModal() : this.emit('closed'));
     return html`<dialog class="confirm" aria-labelledby="dialog-title" @close=${closed}>
       <form @submit=${submitted}>
         <h2 id="dialog-title">${title}</h2>
+        <div class="warnings" role="status" tabindex=${warnings.length > SHOWN_WARNINGS ? 0 : nothing}>
+          ${warnings.map((warning) => html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>`)}
+        </div>
         ${content} ${this.problem ? refusal(this.problem) : nothing} ${rest}
         <div class="dialog-foot">
           ${confirmation}

@@ -272,6 +272,11 @@ class WriteDialog extends FolderDialog {
     );
   }
 
+  warnings() {
+    const flagged = !this.result && this.plan?.flagged;
+    return flagged ? [`Keys whose Consul flags are left out: ${count(flagged)}`] : [];
+  }
+
   status() {
     if (this.result) return this.summary(this.result);
     if (this.plan) return this.effects(this.plan);
@@ -279,7 +284,7 @@ class WriteDialog extends FolderDialog {
   }
 
   /** @param {WritePlan} plan */
-  effects({ writes, leased, same, flagged }) {
+  effects({ writes, leased, same }) {
     const line = (/** @type {string} */ words, /** @type {PlannedWrite[]} */ some) =>
       some.length > 0
         ? html`<li>${words} (${count(some.length)}): ${firstNames(some.map(({ record }) => bytesOf(record.key)))}</li>`
@@ -295,9 +300,7 @@ class WriteDialog extends FolderDialog {
           this.overwrites ? 'Overwritten' : 'Kept, with other values',
           writes.filter(({ revision }) => revision),
         )}
-        ${same > 0 ? html`<li>Already the same: ${count(same)}</li>` : nothing}
-        ${flagged ? html`<li class="warn">Keys whose Consul flags are left out: ${count(flagged)}</li>` : nothing}
-        ${skipped(leased)}
+        ${same > 0 ? html`<li>Already the same: ${count(same)}</li>` : nothing} ${skipped(leased)}
       </ul>
     </div>`;
   }

@@ -236,17 +236,20 @@ class RevertDialog extends Dialog {
     >`;
   }
 
+  warnings() {
+    return this.plan?.warning && !this.revert ? [`Warning: ${this.plan.warning}.`] : [];
+  }
+
   skipChoice() {
     const choose = (/** @type {Event} */ event) => {
       // Any other input discards the preview.
       event.stopPropagation();
       this.skips = !this.skips;
     };
-    return html`${this.plan?.warning ? html`<p class="warn">Warning: ${this.plan.warning}.</p>` : nothing}
-      <label class="check"
-        ><input type="checkbox" .checked=${this.skips} @input=${choose} /> Skip the undecided keys, and revert the
-        others</label
-      >`;
+    return html`<label class="check"
+      ><input type="checkbox" .checked=${this.skips} @input=${choose} /> Skip the undecided keys, and revert the
+      others</label
+    >`;
   }
 
   differences() {

@@ -112,6 +112,7 @@ final class AdminUiOnClusterIT {
       }
     }
     screen.chooseInFirstRow("Restore in place…");
+    screen.unfold("More options");
     screen.page.getByLabel("Only keys that begin with").fill("planned/");
     screen.waitForText("This will delete 2 keys.");
     screen.page.getByLabel("Only keys that begin with").fill("planned");
@@ -131,6 +132,7 @@ final class AdminUiOnClusterIT {
     assertThatThePlanFollowsTheForm();
     screen.chooseInFirstRow("Restore…");
     screen.page.getByRole(AriaRole.TEXTBOX, named("New tenant")).fill("restored-by-ui");
+    screen.unfold("More options");
     screen.page.getByLabel("Only keys that begin with").fill("a b");
     assertThat(screen.page.locator("dialog details.commands").textContent())
         .contains("--prefix='a b'", "\"prefix\":\"a b\"");

@@ -101,6 +101,7 @@ final class GroupPageIT {
     screen.waitForText(
         "This will bring back 5 keys, change %s and delete %s."
             .formatted(saved.size() - 5, absent.size()));
+    screen.unfold("not restored completely");
     screen.waitForText(
         "default: shards 0-7, now in g1 and g2. Shards 8-15 keep their current keys.");
     assertThat(screen.shootDialog("readme/group-restore").axe()).isEmpty();
@@ -197,6 +198,7 @@ final class GroupPageIT {
     staff("cluster remove-group g2 --yes");
     delete(saved);
     screen.chooseInFirstRow("tr:has-text('Group g2')", "Restore in place…");
+    screen.unfold("tenant");
     screen.waitForText("now in g1.");
     confirmRestore("g2");
 

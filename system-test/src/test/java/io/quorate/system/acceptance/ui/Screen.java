@@ -181,6 +181,11 @@ final class Screen implements AutoCloseable {
     throw new AssertionError("no Tab leads to " + words);
   }
 
+  /** Opens the folded part of a dialog whose summary has these words. */
+  void unfold(String summary) {
+    page.locator("dialog summary").getByText(summary).click();
+  }
+
   /** Replaces the text in the editor of a value. */
   void enterValue(String text) {
     page.locator(".cm-content").press("Control+a");

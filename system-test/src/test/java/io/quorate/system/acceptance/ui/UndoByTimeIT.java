@@ -92,6 +92,7 @@ final class UndoByTimeIT {
 
       screen.open("/ui/backups").waitForText("You can choose a time from");
       screen.chooseInFirstRow("Restore in place…");
+      screen.unfold("More options");
       screen.page.getByLabel("As of").fill("latest");
       screen.waitForText("Archived changes are replayed up to the latest one.");
       screen.button("Cancel").click();
