@@ -21,9 +21,10 @@ import {
   scheduleAction,
 } from './actions.js';
 import { backupKind, testError, testResult } from './backup-state.js';
-import { periodTable, problemList, tenantTable, testAllAction } from './restorable.js';
+import { problemList, tenantTable, testAllAction } from './restorable.js';
 import { scheduleTable } from './schedules.js';
-import { groupScope, scopeField, scopeName, scopeOf } from './scope.js';
+import { groupScope, inSentence, isTenant, scopeField, scopeName, scopeOf } from './scope.js';
+import { timeline, timesText } from './timeline.js';
 import './file-dialog.js';
 import './restored.js';
 
@@ -32,17 +33,21 @@ import './restored.js';
 
 const FOLLOW_MS = 500;
 
-/** @param {Api['RestoreRange']} range */
-function rangeText({ tenant, archive, earliest }) {
-  if (!archive)
-    return 'The archive of changes is off, so only the states of the backups can be restored. An operator can turn it on by setting backup.archive_interval_ms on every node.';
-  if (earliest) return `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`;
-  return `Changes are archived, but ${tenant} needs a new backup before it can be restored to a recent time.`;
-}
-
 /** @param {string} tenant */
 function rangeOf(tenant) {
   return request('GET', `/admin/v1/restore-range?tenant=${encodeURIComponent(tenant)}`);
+}
+
+/** Null until the cluster's upgrade has finished. @param {string} [tenant] */
+async function statusOf(tenant) {
+  try {
+    return await (tenant
+      ? request('GET', `/admin/v1/backup-status?tenant=${encodeURIComponent(tenant)}`)
+      : request('GET', '/admin/v1/backup-status'));
+  } catch (failure) {
+    if (asApiError(failure).code !== 'conflict') throw failure;
+    return null;
+  }
 }
 
 export class BackupsPage extends Page {
@@ -51,9 +56,9 @@ export class BackupsPage extends Page {
     backups: { state: true },
     restored: { state: true },
     schedules: { state: true },
-    range: { state: true },
     status: { state: true },
     allTimes: { state: true },
+    listsTimes: { state: true },
     restores: { state: true },
     filter: { state: true },
     transfer: { state: true },
@@ -68,13 +73,12 @@ export class BackupsPage extends Page {
     /** @type {Api['Job'][]} */
     this.restores = [];
     this.filter = '';
-    /** The times to which the chosen tenant can be restored. @type {Api['RestoreRange'] | null} */
-    this.range = null;
     /** Null until it is loaded. @type {Api['BackupStatus'] | null} */
     this.status = null;
     /** The status of the one tenant whose times are shown. @type {Api['BackupStatus'] | null} */
     this.allTimes = null;
-    /** The tenant whose range was requested last. @type {string | undefined} */
+    this.listsTimes = false;
+    /** The tenant whose times were requested last. @type {string | undefined} */
     this.chosen = undefined;
     /** Of an owner. @type {Api['Tenant'][]} */
     this.restored = [];
@@ -107,7 +111,6 @@ export class BackupsPage extends Page {
         const tenants = (await request('GET', '/admin/v1/tenants')).items;
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
       }
-      await this.loadRange(this.tenants().find((name) => name === this.chosen) ?? this.tenants()[0]);
       await this.loadStatus();
     });
     // Gateways learn of it a moment after the job has ended.
@@ -117,40 +120,26 @@ export class BackupsPage extends Page {
     }
   }
 
-  /** A cluster has no status until its upgrade has finished. */
+  /** Shows the times of the chosen tenant, or else of the first one with a usable backup. */
   async loadStatus() {
-    try {
-      this.status = await request('GET', '/admin/v1/backup-status');
-    } catch (failure) {
-      if (asApiError(failure).code !== 'conflict') throw failure;
-    }
-    const shown = this.allTimes?.tenants[0].tenant;
+    this.status = await statusOf();
+    const usable = this.restorableScopes();
     if (this.session.isOwner()) this.allTimes = this.status;
-    else if (this.status?.tenants.some(({ tenant }) => tenant === shown)) await this.loadTimes(shown ?? '');
-    else this.allTimes = null;
+    else await this.loadTimes(usable.find((name) => name === this.chosen) ?? usable.find(isTenant) ?? usable[0]);
   }
 
-  /** @param {string} tenant */
-  async loadTimes(tenant) {
-    this.allTimes = await request('GET', `/admin/v1/backup-status?tenant=${encodeURIComponent(tenant)}`);
-  }
-
-  /** The tenants that have a backup. */
-  tenants() {
-    return [
-      ...new Set(
-        (this.backups ?? [])
-          .filter((backup) => !backup.group)
-          .flatMap((backup) => backup.tenants.map(({ name }) => name)),
-      ),
-    ].sort();
+  restorableScopes() {
+    return (this.status?.tenants ?? [])
+      .filter((one) => one.newest_at)
+      .map(({ tenant }) => tenant)
+      .sort();
   }
 
   /** @param {string | undefined} tenant */
-  async loadRange(tenant) {
+  async loadTimes(tenant) {
     this.chosen = tenant;
-    const range = tenant ? await rangeOf(tenant) : null;
-    if (this.chosen === tenant) this.range = range;
+    const times = tenant ? await statusOf(tenant) : null;
+    if (this.chosen === tenant) this.allTimes = times;
   }
 
   /** @param {Action} action */
@@ -271,40 +260,44 @@ export class BackupsPage extends Page {
 
   restorable() {
     if (!this.status?.backups.length) return nothing;
-    const showTimes = (/** @type {string} */ tenant) => this.attempt(() => this.loadTimes(tenant));
+    // The row of the timeline's tenant comes from the same survey as the timeline.
+    const shown = this.allTimes?.tenants[0];
+    const tenants = this.status.tenants.map((one) => (one.tenant === shown?.tenant ? shown : one));
     return html`<div class="section-head">
         <h2 id="restorable">What can be restored</h2>
         ${this.session.maySnapshot() ? html`<button @click=${() => this.open(testAllAction())}>${icon('check')}Test all…</button>` : nothing}
       </div>
-      ${problemList(this.status)} ${tenantTable(this.status, this.session.isOwner() ? null : showTimes)}
-      ${this.allTimes?.tenants[0].ranges.length ? periodTable(this.allTimes) : nothing}`;
+      ${problemList(this.status)} ${tenantTable(tenants)}`;
   }
 
   times() {
-    if (!this.range?.tenant) return nothing;
-    const { tenant, archive, earliest } = this.range;
-    const words = rangeText(this.range);
-    const mayRestore = earliest && (this.session.mayAdminister() || this.session.mayOwn());
+    const status = this.allTimes;
+    if (!status?.tenants[0]?.ranges.length) return nothing;
+    const { tenant } = status.tenants[0];
+    const mayRestore = status.archive && isTenant(tenant) && (this.session.mayAdminister() || this.session.mayOwn());
+    const scopes = this.restorableScopes();
     const choose = (/** @type {Event & {target: HTMLSelectElement}} */ { target: { value } }) =>
-      value && this.attempt(() => this.loadRange(value));
+      scopes.includes(value) && this.attempt(() => this.loadTimes(value));
     return html`<div class="section-head">
-        <h2>Points in time</h2>
+        <h2 id="restorable-times">Restorable times of ${inSentence(tenant)}</h2>
         ${
           mayRestore
-            ? html`<button @click=${() => this.open(restoreToTimeAction(tenant, words, this.session.isOwner()))}>
+            ? html`<button
+                @click=${() => this.open(restoreToTimeAction(tenant, timesText(status), this.session.isOwner()))}
+              >
                 ${icon('clock')}Choose a time…
               </button>`
             : nothing
         }
       </div>
       ${
-        archive && this.tenants().length > 1
+        scopes.length > 1
           ? html`<div class="filter" @input=${choose}>
-              ${fieldInput({ ...scopeField('Times of', 'tenant', this.tenants()), value: tenant })}
+              ${fieldInput({ ...scopeField('Show the times of', 'times', scopes), value: tenant })}
             </div>`
           : nothing
       }
-      <p>${words}</p>`;
+      ${timeline(status, this.listsTimes, (isOpen) => (this.listsTimes = isOpen))}`;
   }
 
   /** @param {string} [owned] */

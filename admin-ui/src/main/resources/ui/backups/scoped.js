@@ -28,11 +28,9 @@ class ScopedBackups extends BackupsPage {
     return this.scope;
   }
 
-  /** Only the page of all backups shows the status. */
-  async loadStatus() {}
-
-  tenants() {
-    return super.tenants().filter((name) => name === this.scope);
+  /** Only the page of all backups shows the status of all tenants. */
+  async loadStatus() {
+    await this.loadTimes(isTenant(this.scope) && this.ownBackups().length > 0 ? this.scope : undefined);
   }
 
   /** A tenant also has the cluster's backups that contain it. Their dialogs offer only that tenant. */
@@ -92,7 +90,7 @@ class ScopedBackups extends BackupsPage {
             : nothing
         }
       </section>
-      ${this.range ? html`<section>${this.times()}</section>` : nothing}`;
+      ${this.allTimes ? html`<section>${this.times()}</section>` : nothing}`;
   }
 
   /** @param {Api['Backup'][]} backups */

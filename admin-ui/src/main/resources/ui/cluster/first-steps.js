@@ -4,6 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { asApiError, request } from '../api/api.js';
+import { lastOfCluster } from '../backups/coverage.js';
 import { scopeOf } from '../backups/scope.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
@@ -29,6 +30,7 @@ class FirstSteps extends Page {
       const tenants = (await request('GET', '/admin/v1/tenants')).items;
       const schedules = (await request('GET', '/admin/v1/backup-schedules')).items;
       const backups = await request('GET', '/admin/v1/backups').then((answer) => answer.items, storeMissing);
+      const cluster = await request('GET', '/admin/v1/cluster');
       const metrics = await request('GET', '/admin/v1/metrics?range=1m');
       this.steps = [
         {
@@ -41,7 +43,10 @@ class FirstSteps extends Page {
           words: html`<a href="${ROOT}/ui/tenants">Create a tenant</a> for each application`,
         },
         backups
-          ? { done: backups.length > 0, words: html`<a href="${ROOT}/ui/backups">Make a first backup</a>` }
+          ? {
+              done: !!lastOfCluster(backups, cluster.cluster_id),
+              words: html`<a href="${ROOT}/ui/backups">Make a first backup</a> of the whole cluster`,
+            }
           : {
               done: false,
               words: html`Set up a backup store: add <code>backup.directory</code> to the configuration of each node`,

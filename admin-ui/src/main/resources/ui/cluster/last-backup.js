@@ -3,6 +3,7 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { asApiError, isPassing, request } from '../api/api.js';
+import { lastOfCluster } from '../backups/coverage.js';
 import { dateTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 
@@ -33,10 +34,7 @@ class LastBackup extends LitElement {
         request('GET', '/admin/v1/cluster'),
         request('GET', '/admin/v1/backups'),
       ]);
-      // The store can also have the backups of an earlier cluster.
-      const last = backups.items.find(
-        (one) => one.tenant === 'system' && !one.group && one.cluster_id === cluster.cluster_id,
-      );
+      const last = lastOfCluster(backups.items, cluster.cluster_id);
       this.last = last ? `${last.backup_id}, created ${dateTime(last.created_at)}` : 'none';
     } catch (failure) {
       this.last = `unknown (${asApiError(failure).message})`;

@@ -7,6 +7,7 @@ import { request } from '../api/api.js';
 import { clock, count, latency, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { findingList, stateOf } from '../components/parts.js';
+import { backupTile } from './backup-tile.js';
 import { storeTotals } from './groups.js';
 import { jobTable } from './jobs.js';
 import { OutagePage } from './nodes.js';
@@ -23,7 +24,7 @@ const NAMED = 6;
 const CHARTS = [TENANT.requests, TENANT.latency, TENANT.size];
 
 const REFRESH_MS = 5_000;
-/** The list has a row for every tenant, so it is read less often. */
+/** The lists of all tenants and of all backups are long, so they are read less often. */
 const QUOTAS_MS = 60_000;
 
 class Overview extends OutagePage {
@@ -32,6 +33,7 @@ class Overview extends OutagePage {
     status: { attribute: false },
     series: { state: true },
     full: { state: true },
+    backup: { state: true },
   };
 
   constructor() {
@@ -42,6 +44,8 @@ class Overview extends OutagePage {
     this.series = [];
     /** The tenants whose quota is full. @type {string[]} */
     this.full = [];
+    /** The value of the tile of the last backup. @type {unknown} */
+    this.backup = '–';
     this.quotasReadAt = -Infinity;
     this.refreshMs = REFRESH_MS;
   }
@@ -58,6 +62,8 @@ class Overview extends OutagePage {
     const isDue = hasCatalog && performance.now() - this.quotasReadAt >= QUOTAS_MS;
     if (!metrics || !isDue) return;
     this.quotasReadAt = performance.now();
+    // A slow backup store must not delay the other figures.
+    backupTile(this.overview?.cluster.cluster_id ?? '').then((tile) => (this.backup = tile));
     const tenants = (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items ?? [];
     this.full = tenants.filter((tenant) => tenant.quota_state === 'exceeded').map(({ name }) => name);
   }
@@ -69,7 +75,7 @@ class Overview extends OutagePage {
     return html` ${
         this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`
       }
-      ${figures(overview, this.series)}
+      ${figures(overview, this.series, this.backup)}
       ${
         this.full.length > 0
           ? html`<section>
@@ -181,8 +187,8 @@ function names(groups) {
   return ids.length <= NAMED ? list(ids) : `${ids.slice(0, NAMED).join(', ')} and ${ids.length - NAMED} more`;
 }
 
-/** @param {OverviewData} overview @param {Api['MetricsSeries'][]} series */
-function figures({ cluster, groups }, series) {
+/** @param {OverviewData} overview @param {Api['MetricsSeries'][]} series @param {unknown} backup */
+function figures({ cluster, groups }, series, backup) {
   /** @type {(name: string, format: (value: number) => string) => unknown} */
   const latest = (name, format) => {
     const value = series.find((one) => one.name === name)?.values.findLast((sample) => sample !== null);
@@ -208,7 +214,7 @@ function figures({ cluster, groups }, series) {
       'Write latency, p99',
       latest('write_p99_ms', (ms) => latency(ms)),
     )}
-    ${figure('Size on disk', storeTotals(groups))}
+    ${figure('Size on disk', storeTotals(groups))} ${figure('Last cluster backup', backup)}
   </dl>`;
 }
 

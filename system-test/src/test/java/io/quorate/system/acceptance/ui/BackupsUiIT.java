@@ -139,6 +139,7 @@ final class BackupsUiIT {
     assertThat(screen.page.locator("dialog input").last().getAttribute("name")).isEqualTo("word");
     assertThat(screen.page.getByLabel("As of").count()).isZero();
 
+    screen.unfold("More options");
     screen.page.getByLabel("Only keys that begin with").fill("config/");
     screen.waitForText("This will bring back 6 keys, change 1 and delete 1.");
     screen.heading("Restore config/ of default in place").waitFor();
@@ -164,6 +165,7 @@ final class BackupsUiIT {
       keys.forEach(key -> owner.kv().delete(key));
     }
     open("default").chooseInFirstRow("Restore in place…");
+    screen.unfold("More options");
     screen.page.getByLabel("Several prefixes").fill("typo/");
     screen.page.getByLabel("Patterns").fill("picked/*/shop/");
     screen.page.getByLabel("Online").check();
@@ -173,6 +175,127 @@ final class BackupsUiIT {
     assertThat(screen.shoot("backups-patterns").axe()).isEmpty();
     screen.typeAt("Type default to confirm", "default\n");
     screen.waitForJob("Restored the selected keys of default in place. 2 keys brought back");
+  }
+
+  @Test
+  void aRestoreShowsItsWarningAndItsPlanWithoutScrolling() throws IOException {
+    var unused = backUp();
+    String tenants =
+        IntStream.range(0, 6)
+            .mapToObj(i -> "{\"name\":\"team-%s\",\"groups\":[\"g1\"]}".formatted(i))
+            .collect(Collectors.joining(","));
+    screen.stubNext(
+        "/admin/v1/backups/*:plan-restore",
+        200,
+        "application/json",
+        """
+        {"kind":"in_place","created_at":"2026-01-01T00:00:00Z","keys":9,"size_bytes":9,"estimated_seconds":1,
+         "warning":"transactions over several groups can be torn","tenants":[%s],
+         "comparison":{"changes":{"undeleted":0,"overwritten":0,"deleted":2,"skipped":0}}}"""
+            .formatted(tenants));
+    screen.page.setViewportSize(Screen.WIDE, 800);
+    open("system").chooseInFirstRow("Restore in place…");
+
+    for (String text : List.of("can be torn", "This will delete 2 keys", "The backup is of")) {
+      assertThat(isInSight(text)).as(text).isTrue();
+    }
+    assertThat(screen.page.getByText("team-0").isVisible()).isFalse();
+    assertThat(screen.page.getByLabel("Priority").isVisible()).isFalse();
+    assertThat(screen.shootDialog("backups-warning").axe()).isEmpty();
+
+    screen.unfold("6 tenants");
+    screen.unfold("More options");
+    screen.page.getByLabel("Priority").focus();
+    assertThat(isInSight("can be torn")).isTrue();
+    screen.shoot("backups-warning-scrolled");
+  }
+
+  /** Whether a text of the dialog is neither scrolled away nor covered. */
+  private boolean isInSight(String text) {
+    return (boolean)
+        screen
+            .page
+            .locator("dialog")
+            .getByText(text)
+            .evaluate(
+                """
+                text => {
+                  const box = text.getBoundingClientRect();
+                  return [box.top + 2, box.bottom - 2].every((y) => text.contains(document.elementFromPoint(box.left + 2, y)));
+                }""");
+  }
+
+  @Test
+  void theTimelineTellsPausesFromMissingChanges() throws IOException {
+    var unused = backUp();
+    screen.page.route(
+        Pattern.compile("backup-status\\?tenant=default"),
+        route ->
+            route.fulfill(
+                new Route.FulfillOptions()
+                    .setBody(
+                        """
+                        {"checked_at":"2027-01-01T12:00:00Z","archive":true,"complete":true,"tenants":[
+                         {"tenant":"default","newest_at":"2027-01-01T11:50:00Z","backup_at":"2027-01-01T11:00:00Z",
+                          "key_ids":["k1"],"gaps":2,"recent_gaps":1,"recent_gap_ms":2000,"ranges":[
+                           {"from":"2027-01-01T09:00:00Z","to":"2027-01-01T10:40:00Z","backup_id":"b1","gap_after":"missing"},
+                           {"from":"2027-01-01T11:00:00Z","to":"2027-01-01T11:30:00Z","backup_id":"b2","gap_after":"pause"},
+                           {"from":"2027-01-01T11:30:02Z","to":"2027-01-01T11:50:00Z","backup_id":"b2","gap_after":"pending"}]}]}""")));
+
+    open("system")
+        .waitForText(
+            "from 2027-01-01 09:00:00 UTC to 2027-01-01 11:50:00 UTC, except in 1 pause and 1 other gap.");
+
+    assertThat(screen.page.locator("[data-label=Gaps]").allInnerTexts())
+        .contains("1 gap, 2 s\nsince the backup of 2027-01-01 11:00:00 UTC");
+    assertThat(screen.page.locator("[data-label='Encryption key']").allInnerTexts()).contains("k1");
+    assertThat(screen.page.locator(".timeline > svg .pause").boundingBox().height)
+        .isLessThan(screen.page.locator(".timeline > svg .missing").boundingBox().height / 2);
+    screen.page.getByText("Show as a table").click();
+    screen.page.locator(".timeline table").waitFor();
+    assertThat(screen.page.locator(".timeline [data-label=State]").allInnerTexts())
+        .containsExactly(
+            "Not archived yet",
+            "Restorable",
+            "Pause: no changes are missing",
+            "Restorable",
+            "Changes are missing",
+            "Restorable");
+    assertThat(screen.shoot("backups-timeline").axe()).isEmpty();
+    screen.page.setViewportSize(Screen.NARROW, 800);
+    assertThat(screen.overflows()).isFalse();
+  }
+
+  @Test
+  void theOverviewCountsOnlyABackupOfTheClusterAsItsLast() throws IOException {
+    var unused = backUp();
+    JsonNode tenants = cluster.admin().get("/admin/v1/tenants");
+    for (int i = 0; i < 5; i++) {
+      ((ArrayNode) tenants.required("items"))
+          .addObject()
+          .put("name", "team-" + i)
+          .put("tenant_id", 100 + i);
+    }
+    screen.page.route(
+        "**/admin/v1/tenants",
+        route -> route.fulfill(new Route.FulfillOptions().setBody(tenants.toString())));
+    Locator tile = screen.page.locator(".figures > div:has-text('Last cluster backup')");
+    Locator step = screen.page.locator(".first-steps li:has-text('Make a first backup')");
+    screen.open("/ui/").signIn("system", "admin", cluster.password());
+    screen.waitForText("No backup of team-0, team-1, team-2 and 2 more");
+    assertThat(tile.innerText()).contains("None");
+    assertThat(step.getAttribute("class")).isEmpty();
+    assertThat(screen.shoot("overview-backup").axe()).isEmpty();
+
+    staff("backup create --cluster");
+    String backup = newestBackup();
+    try {
+      screen.page.reload();
+      tile.getByText(" ago").waitFor();
+      assertThat(step.getAttribute("class")).isEqualTo("done");
+    } finally {
+      staff("backup delete " + backup + " --yes");
+    }
   }
 
   @Test
@@ -234,7 +357,7 @@ final class BackupsUiIT {
 
     String intact = backUp();
     screen.page.evaluate("document.querySelector('q-backups').load()");
-    screen.button("Show the times of default").click();
+    screen.page.getByText("Show as a table").click();
     screen
         .page
         .locator("[aria-labelledby=restorable-times] tr:has-text('" + intact + "')")
@@ -306,7 +429,7 @@ final class BackupsUiIT {
   @Test
   void aLateOrFailedResponseOpensNoDialog() throws IOException {
     String backup = backUp();
-    open("system").heading("Points in time").waitFor();
+    open("system").heading("Restorable times of default").waitFor();
     screen.failNext("/admin/v1/restore-range*");
     screen.chooseInFirstRow("Restore…");
     screen.waitForText("No leader at the moment.");
@@ -330,6 +453,10 @@ final class BackupsUiIT {
 
   private static String backUp() throws IOException {
     staff("backup create --tenant default");
+    return newestBackup();
+  }
+
+  private static String newestBackup() throws IOException {
     return cluster.admin().get("/admin/v1/backups").requiredAt("/items/0/backup_id").asText();
   }
 
