@@ -543,6 +543,19 @@ tests:
             exp_annotations:
               summary: 'The Raft log of g1 on n1 has 3GiB'
               runbook: docs/operating/PERFORMANCE.md#a-log-is-large
+  # In the cluster a, a halt outlasts the restart of its gateway. In b, a revert ends the halt after a minute.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_gateway_halted_deliveries{cluster="a", instance="gw1"}', values: '1x3 0 1x5'}
+      - {series: 'quorate_gateway_halted_deliveries{cluster="b", instance="gw2"}', values: '0x4 1 1 0x3'}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: QuorateDeliveryHalted
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: a}
+            exp_annotations:
+              summary: 'A delivery in stages is halted'
+              runbook: docs/using/DELIVERY.md#find-a-halt
   # The gateway gw1 is short of connections and gw2 of watches. The gateway gw3 was full for only three minutes.
   - interval: 1m
     input_series:

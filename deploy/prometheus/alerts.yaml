@@ -206,6 +206,14 @@ groups:
         annotations:
           summary: 'API keys that expire soon: {{ $value }}'
           runbook: docs/using/TENANTS.md#an-api-key-expires
+      # The window bridges the restart of a gateway, until the instances have resumed their watches.
+      - alert: QuorateDeliveryHalted
+        expr: 'max by (cluster, namespace) (max_over_time(quorate_gateway_halted_deliveries[2m])) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A delivery in stages is halted'
+          runbook: docs/using/DELIVERY.md#find-a-halt
       - alert: QuorateCertificateExpires
         expr: 'quorate_tls_certificate_expiry_seconds - time() < 14 * 86400'
         for: 0m

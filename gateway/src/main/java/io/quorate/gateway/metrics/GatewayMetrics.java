@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -62,6 +63,9 @@ public final class GatewayMetrics {
   private final EnumMap<ShedReason, Counter> shed;
   private final EnumMap<WatchState, LongAdder> watches;
   private final EnumMap<TokenVerifier.Check, Counter> tokens;
+
+  /** How many watches report each halted delivery. Several event loops can report the same one. */
+  private final Map<Object, Integer> haltedDeliveries = new ConcurrentHashMap<>();
 
   private record RouteMeters(Counter[] byStatusClass, Timer duration) {}
 
@@ -118,6 +122,9 @@ public final class GatewayMetrics {
             "Open watches, over all event loops",
             "state");
     tokens = forEach(TokenVerifier.Check.class, this::tokenCounter);
+    Gauge.builder("quorate.gateway.halted.deliveries", haltedDeliveries::size)
+        .description("Halted deliveries with an instance at this gateway")
+        .register(registry);
   }
 
   /** Creates the sampler of these meters; admin, event and UI requests are left out. */
@@ -200,6 +207,11 @@ public final class GatewayMetrics {
   /** Counts watches that entered (positive) or left (negative) a state. */
   public void watches(WatchState state, int change) {
     of(watches, state).add(change);
+  }
+
+  /** Counts a watch that has begun (1) or ceased (-1) to report a delivery as halted. */
+  public void haltedDelivery(Object delivery, int change) {
+    haltedDeliveries.merge(delivery, change, (old, more) -> old + more == 0 ? null : old + more);
   }
 
   public void token(TokenVerifier.Check check) {

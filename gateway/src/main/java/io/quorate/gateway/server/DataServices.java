@@ -23,6 +23,7 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.changes.ChangesRoute;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
+import io.quorate.gateway.delivery.DeliveryMonitor;
 import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.etcd.EtcdPort;
 import io.quorate.gateway.fair.LoopScheduler;
@@ -130,6 +131,7 @@ final class DataServices {
             limits.requestTimeoutMs(),
             limits.idleTimeoutMs(),
             metrics);
+    new DeliveryMonitor(dispatcher, watches, metrics).start();
     this.polls = new KeyPolls(plane, watches, metrics, limits.idleTimeoutMs());
     this.queues =
         new Queues(plane, leases, watches, random::nextLong, metrics, limits.idleTimeoutMs());

@@ -58,6 +58,9 @@ final class WatchBroadcast {
   /** The position after all changes received from the groups. */
   private Positions at;
 
+  /** The position after the last change of the keys, or the first position if there was none. */
+  private Positions changedAt;
+
   private NotifyThrottle throttle = NotifyThrottle.START;
   private boolean isPaused;
   private boolean awaitsTurn;
@@ -92,6 +95,7 @@ final class WatchBroadcast {
       Runnable whenUnused) {
     this.keys = keys;
     this.at = from.at();
+    this.changedAt = at;
     this.epoch = from.layout().epoch();
     this.dispatcher = dispatcher;
     this.loop = loop;
@@ -109,6 +113,10 @@ final class WatchBroadcast {
   /** The position that a watcher must have reached to join. */
   Positions at() {
     return at;
+  }
+
+  Positions changedAt() {
+    return changedAt;
   }
 
   /** Returns the largest backlog: that of the batch that has waited longest. */
@@ -214,6 +222,9 @@ final class WatchBroadcast {
       part.failures = 0;
       WatchPage page = WatchPage.of(at, part.index, changed);
       at = page.after();
+      if (!changed.changes().isEmpty()) {
+        changedAt = at;
+      }
       long bytes =
           changed.changes().stream().mapToLong(change -> CHANGE_BYTES + change.bytes()).sum()
               + (long) CHANGE_BYTES * changed.parts().size();

@@ -127,6 +127,18 @@ public final class WatchHub {
             });
   }
 
+  /** Returns some of the watched ranges, each with a position that advances when a key changes. */
+  public Map<WatchedKeys, Positions> lastChanges(Predicate<WatchedKeys> isWanted) {
+    Map<WatchedKeys, Positions> changes = new HashMap<>();
+    broadcasts.forEach(
+        (keys, broadcast) -> {
+          if (isWanted.test(keys)) {
+            changes.put(keys, broadcast.changedAt());
+          }
+        });
+    return changes;
+  }
+
   HistoryReads history() {
     return history;
   }
