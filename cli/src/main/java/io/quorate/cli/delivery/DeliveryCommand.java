@@ -7,6 +7,7 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.delivery.DeliveryText.InstanceRow;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.prefix.FollowOptions;
+import io.quorate.proto.error.QuorateException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -52,8 +53,7 @@ public final class DeliveryCommand extends ResultCommand {
       retry(follow);
     }
     if (wait.waits && !rows(follow).isEmpty()) {
-      new DeliveryWait(shell, this::client, follow.folder(), wait, connection.arguments())
-          .await(values -> true);
+      await(follow);
     }
     List<InstanceRow> rows = rows(follow);
     if (rows.isEmpty()) {
@@ -64,6 +64,36 @@ public final class DeliveryCommand extends ResultCommand {
     return rows.stream().anyMatch(row -> Set.of("failed", "unhealthy").contains(row.status()))
         ? ExitCode.DEGRADED
         : ExitCode.OK;
+  }
+
+  private void await(FollowOptions follow) throws InterruptedException {
+    try {
+      new DeliveryWait(shell, this::client, follow.folder(), wait, connection.arguments())
+          .await(values -> true);
+    } catch (CliException e) {
+      throw e.exitCode() == ExitCode.DEGRADED
+          ? new CliException(e.exitCode(), e.getMessage() + "\n" + undoAdvice(follow), e)
+          : e;
+    }
+  }
+
+  /** The revert to the last state that has passed, which can lie several changes back. */
+  private String undoAdvice(FollowOptions follow) throws InterruptedException {
+    String prefix = "--prefix " + Shell.quoted(follow.folder());
+    String search = "To find the change: quorate kv changes " + prefix + connection.arguments();
+    try (DeliveryBoard board = new DeliveryBoard(follow, this::client, shell::say)) {
+      PrefixHistory history = new PrefixHistory(board.client(), follow.folder());
+      return history
+          .find(board.view().goodStatesBefore(history.current().digest()))
+          .map(
+              good ->
+                  "To undo this: quorate kv revert %s --before %s%s"
+                      .formatted(prefix, good.replacedAt(), connection.arguments()))
+          .orElse(search);
+    } catch (QuorateException e) {
+      shell.say("warning: can't read the history of the prefix: " + e.detail());
+      return search;
+    }
   }
 
   private void retry(FollowOptions follow) throws InterruptedException {

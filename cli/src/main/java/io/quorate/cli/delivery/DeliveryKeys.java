@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /** The layout of a prefix's delivery keys. Their tag keeps them in one shard. */
 public record DeliveryKeys(String prefix) {
-  private static final String ROOT = "deliveries/{";
+  static final String ROOT = "deliveries/{";
   private static final String RECORD = "record";
   private static final String INSTANCES = "instances/";
 

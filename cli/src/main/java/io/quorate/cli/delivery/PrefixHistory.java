@@ -8,6 +8,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RecentChanges;
 import io.quorate.client.ScanRequest;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads the current and the earlier states of a prefix, with only the right to read it. */
 record PrefixHistory(QuorateClient client, String prefix) {
   private static final int MAX_UNDONE_KEYS = 1_000;
+
+  /**
+   * An earlier state.
+   *
+   * @param replacedAt a revert to before this time returns to it
+   */
+  record Earlier(PrefixState state, Instant replacedAt) {}
 
   /** Unlike a live map, this has every acknowledged write. */
   PrefixState current() {
@@ -32,7 +40,7 @@ record PrefixHistory(QuorateClient client, String prefix) {
    * Undoes the latest changes in memory until the state has one of these digests; empty if their
    * versions are gone.
    */
-  Optional<PrefixState> find(List<String> digests) {
+  Optional<Earlier> find(List<String> digests) {
     Map<String, byte[]> values = new TreeMap<>(current().values());
     for (RecentChanges page :
         client
@@ -44,7 +52,7 @@ record PrefixHistory(QuorateClient client, String prefix) {
         change.keys().forEach(key -> set(values, key.key(), before(key)));
         PrefixState earlier = PrefixState.of(values);
         if (digests.contains(earlier.digest())) {
-          return Optional.of(earlier);
+          return Optional.of(new Earlier(earlier, change.time()));
         }
       }
     }

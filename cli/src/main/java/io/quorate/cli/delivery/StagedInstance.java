@@ -178,7 +178,7 @@ public final class StagedInstance {
       return;
     } else if (found.isEmpty() && !view.haltsOf(state.digest()).isEmpty() && historyReads.isDue()) {
       historyReads.backOff();
-      found = history().find(good);
+      found = history().find(good).map(PrefixHistory.Earlier::state);
       if (found.isEmpty()) {
         log.accept(
             "warning: the cluster no longer has a good state, so this instance waits until the halted change is corrected");

@@ -5,6 +5,7 @@ import io.quorate.cli.backup.LastBackup;
 import io.quorate.cli.cluster.HealthText;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.delivery.HaltedDeliveries;
 import io.quorate.cli.output.Colours;
 import io.quorate.cli.output.Units;
 import io.quorate.cli.tenant.Quantities;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Command;
     description = {
       "Operators see health, nodes, groups, gateways, running jobs and the last backup of the cluster.",
       "The exit code is then 0 when healthy, 8 when degraded, and 5 when there is no quorum. Other",
-      "users see their tenant's usage, and owners its last backup too."
+      "users see their tenant's usage and halted deliveries, and owners its last backup too."
     },
     footer = {"  quorate status", "  quorate status --context ops --json"})
 public final class StatusCommand extends ResultCommand {
@@ -59,14 +60,17 @@ public final class StatusCommand extends ResultCommand {
 
   /** A member is null if the user's roles may not see it. */
   private record TenantStatus(
-      Auth.Identity user, @Nullable TenantUsage usage, @Nullable LastBackup lastBackup) {}
+      Auth.Identity user,
+      @Nullable TenantUsage usage,
+      @Nullable LastBackup lastBackup,
+      HaltedDeliveries haltedDeliveries) {}
 
   @Override
   public Integer call() {
     QuorateClient client = client(Audience.ANY);
     Auth.Identity who = client.auth().whoami();
     if (!who.tenant().equals(Principal.SYSTEM_TENANT)) {
-      print(ofTenant(client.admin(), who), StatusCommand::text);
+      print(ofTenant(client, who), StatusCommand::text);
       return ExitCode.OK;
     }
     ClusterStatus status = ofCluster(client.admin());
@@ -74,7 +78,8 @@ public final class StatusCommand extends ResultCommand {
     return HealthText.exitCode(status.health());
   }
 
-  private static TenantStatus ofTenant(Admin admin, Auth.Identity who) {
+  private static TenantStatus ofTenant(QuorateClient client, Auth.Identity who) {
+    Admin admin = client.admin();
     TenantUsage usage = null;
     try {
       usage = admin.tenantUsage(who.tenant());
@@ -84,7 +89,11 @@ public final class StatusCommand extends ResultCommand {
       }
     }
     boolean isOwner = who.roles().contains(Role.OWNER.id());
-    return new TenantStatus(who, usage, isOwner ? LastBackup.of(admin, who.tenant()) : null);
+    return new TenantStatus(
+        who,
+        usage,
+        isOwner ? LastBackup.of(admin, who.tenant()) : null,
+        HaltedDeliveries.read(client, who.grants()));
   }
 
   /** Jobs and backups are in the catalog, so without its quorum their requests would time out. */
@@ -125,13 +134,15 @@ public final class StatusCommand extends ResultCommand {
     Auth.Identity who = status.user();
     TenantUsage usage = status.usage();
     LastBackup backup = status.lastBackup();
-    return "tenant   %s\nuser     %s (%s)\nusage    %s%s"
+    List<String> halted = status.haltedDeliveries().lines();
+    return "tenant   %s\nuser     %s (%s)\nusage    %s%s%s"
         .formatted(
             who.tenant(),
             who.subject(),
             String.join(", ", who.roles()),
             usage == null ? "your roles may not see it" : Quantities.text(usage),
-            backup == null ? "" : "\nbackup   " + backup.text());
+            backup == null ? "" : "\nbackup   " + backup.text(),
+            halted.isEmpty() ? "" : "\n" + section("halted", halted));
   }
 
   private String text(ClusterStatus status) {
