@@ -49,7 +49,7 @@ export function textOf(bytes) {
 }
 
 /** @param {Uint8Array} bytes */
-function hexOf(bytes) {
+export function hexOf(bytes) {
   return [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 

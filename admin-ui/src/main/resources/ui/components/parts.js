@@ -50,6 +50,10 @@ const STATES = {
   idle: { tone: 'off', icon: 'pause', words: 'Idle' },
   queued: { tone: 'off', icon: 'clock', words: 'Queued' },
   intact: { tone: 'ok', icon: 'check', words: 'Intact' },
+  current: { tone: 'ok', icon: 'check', words: 'Current' },
+  checking: { tone: 'warn', icon: 'clock', words: 'Checking' },
+  waiting: { tone: 'off', icon: 'clock', words: 'Waiting' },
+  unhealthy: { tone: 'bad', icon: 'warn', words: 'Unhealthy' },
   found_damage: { tone: 'warn', icon: 'warn', words: 'Found damage' },
 };
 

@@ -15,6 +15,7 @@ import { entryTable } from './entry-table.js';
 import { Follower } from './follower.js';
 import { liveMark, staleNotice } from './freshness.js';
 import { LISTED_ROWS, Listing, rangeQuery } from './listing.js';
+import './delivery.js';
 import './folder-dialogs.js';
 import './key.js';
 import './recent-changes.js';
@@ -266,6 +267,7 @@ class Keys extends Page {
             : nothing
         }
       </div>
+      ${this.deliveries(key?.length ? key : prefix)}
       ${this.hasFeed() ? html`<q-watch .folder=${prefix} .exchange=${this.exchange} @changed=${() => this.follower?.readSoon()}></q-watch>` : nothing}
       ${this.showsChanges && mayRead ? this.recentChanges(prefix) : nothing}
       <div class="browser">
@@ -318,6 +320,24 @@ class Keys extends Page {
   folderChanged({ detail }) {
     if (detail) this.deletion = detail;
     this.refreshList();
+  }
+
+  /** @param {Uint8Array} path */
+  deliveries(path) {
+    if (!this.grants) return nothing;
+    return repeat(
+      [this.tenant],
+      (tenant) => tenant,
+      () =>
+        html`<q-deliveries
+          .session=${this.session}
+          .exchange=${this.exchange}
+          .grants=${this.grants}
+          .isPaused=${this.follower?.status === 'paused'}
+          .path=${textOf(path) ?? ''}
+          @changed=${() => this.refreshList()}
+        ></q-deliveries>`,
+    );
   }
 
   /** @param {Uint8Array} prefix */

@@ -52,24 +52,14 @@ class RecentChanges extends Page {
     this.onlyDeletions = false;
     /** @type {Changes | null} */
     this.shown = null;
-    /** Whether the dialog is open. */
-    this.reverts = false;
+    /** The time to which the open dialog reverts; empty while it is closed. */
+    this.reverts = '';
     /** Counts the requests, so that only the latest is shown. */
     this.requests = 0;
   }
 
   firstUpdated() {
     this.load();
-  }
-
-  /** Opens the dialog of reverts with a time filled in, and previews that. @param {string} time */
-  async revert(time) {
-    this.reverts = true;
-    await this.updateComplete;
-    await /** @type {import('../components/dialog.js').Dialog} */ (this.querySelector('q-revert')).updateComplete;
-    const before = /** @type {HTMLInputElement} */ (this.querySelector('[name=before]'));
-    before.value = time;
-    before.form?.requestSubmit();
   }
 
   /** @param {string} [token] of the page to append */
@@ -98,7 +88,7 @@ class RecentChanges extends Page {
         </div>
       </div>
       ${this.notices()} ${this.shown ? this.list(this.shown) : this.loading('Loading the changes')}
-      ${this.reverts ? html`<q-revert .folder=${this.folder} @changed=${() => this.load()} @closed=${() => (this.reverts = false)}></q-revert>` : nothing}
+      ${this.reverts ? html`<q-revert .folder=${this.folder} .proposedTime=${this.reverts} @changed=${() => this.load()} @closed=${() => (this.reverts = '')}></q-revert>` : nothing}
     </section>`;
   }
 
@@ -147,7 +137,7 @@ class RecentChanges extends Page {
       ? html`<button
           class="small"
           aria-label="Revert to before this change of ${dateTime(time, true)}"
-          @click=${() => this.revert(time)}
+          @click=${() => (this.reverts = time)}
         >
           Revert to before this…
         </button>`

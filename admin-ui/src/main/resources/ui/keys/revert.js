@@ -55,6 +55,8 @@ class RevertDialog extends Dialog {
     this.plan = null;
     /** @type {Revert | null} */
     this.revert = null;
+    /** The time that the dialog fills in and previews when it opens; empty for none. */
+    this.proposedTime = '';
     /** The position before the deletion that this dialog undoes; empty if the user chooses a time. */
     this.undoes = '';
     /** The position before the revert that the dialog has just made, once it undoes that revert. */
@@ -73,6 +75,11 @@ class RevertDialog extends Dialog {
   firstUpdated() {
     super.firstUpdated();
     if (this.undoes) this.previewUndo();
+    else if (this.proposedTime) {
+      const input = /** @type {HTMLInputElement} */ (this.querySelector('[name=before]'));
+      input.value = this.proposedTime;
+      input.form?.requestSubmit();
+    }
   }
 
   previewUndo() {

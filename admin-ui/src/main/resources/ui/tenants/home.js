@@ -11,6 +11,7 @@ import { Page } from '../components/page.js';
 import { tiles } from '../components/parts.js';
 import { connectSection } from './connect.js';
 import { readReport, tenantState, usageSections } from './usage.js';
+import './halted-deliveries.js';
 import '../access/key-expiry.js';
 import '../keys/version-rules.js';
 
@@ -61,6 +62,7 @@ class Home extends Page {
             </p>`
           : nothing
       }
+      <q-halted-deliveries .session=${this.session}></q-halted-deliveries>
       ${this.session.isOwner() ? html`<q-expiring-keys></q-expiring-keys>` : nothing}
       ${report ? usageSections(report, this.session) : this.loading('Loading the usage')}
       ${
