@@ -15,7 +15,7 @@ const PRECISION_MS = 1000;
 
 /** The marks differ in their height, so that they can be told apart without colour. They are drawn in this order. */
 const KINDS = {
-  gap: { words: 'Gap', height: 4 },
+  gap: { words: 'Not restorable', height: 4 },
   pending: { words: 'Not archived yet', height: 4 },
   restorable: { words: 'Restorable', height: 55 },
   pause: { words: 'Pause: no changes are missing', height: 20 },
