@@ -10,12 +10,10 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.model.catalog.Memberships;
-import io.quorate.model.health.GroupMembers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -142,22 +140,29 @@ public record MembershipJob(JobRecord record) implements Job {
 
   private static String progress(GroupRecord group, ObservedJobs cluster) {
     var wanted = group.getChange().getWanted();
-    List<String> missing = new ArrayList<>(Memberships.all(wanted));
+    List<String> nodeIds = Memberships.all(wanted);
     List<String> silent =
-        missing.stream().filter(node -> cluster.observation().statusOf(node).isEmpty()).toList();
+        nodeIds.stream().filter(node -> cluster.observation().statusOf(node).isEmpty()).toList();
     if (!silent.isEmpty()) {
       return "waiting for %s, which does not reply".formatted(String.join(", ", silent));
     }
     List<String> behind = new ArrayList<>();
     cluster.group(group.getGroupId()).stream()
         .flatMap(state -> state.members().stream())
-        .filter(member -> missing.remove(member.nodeId()))
+        .filter(member -> nodeIds.contains(member.nodeId()))
         .filter(member -> member.lagEntries() > SMALL_LAG_ENTRIES)
         .forEach((MemberInfo member) -> behind.add(progress(member)));
-    if (!missing.isEmpty()) {
-      return "copying the state to " + String.join(", ", missing);
+    if (!behind.isEmpty()) {
+      return String.join(", ", behind);
     }
-    return behind.isEmpty() ? "changing the members" : String.join(", ", behind);
+    List<String> empty =
+        JoiningReplica.of(group, cluster.observation())
+            .filter(JoiningReplica::lacksState)
+            .map(JoiningReplica::nodeId)
+            .toList();
+    return empty.isEmpty()
+        ? "changing the members"
+        : "copying the state to " + String.join(", ", empty);
   }
 
   private static String progress(MemberInfo member) {
@@ -180,9 +185,10 @@ public record MembershipJob(JobRecord record) implements Job {
       members.put(group.getGroupId(), group.getReplicasList());
       if (group.getChange().getJobId() == record.getJobId()) {
         members.put(group.getGroupId(), Memberships.all(group.getChange().getWanted()));
-        for (String nodeId : Memberships.added(group.getChange())) {
-          left += cluster.group(group.getGroupId()).map(state -> missing(state, nodeId)).orElse(0L);
-        }
+        left +=
+            JoiningReplica.of(group, cluster.observation())
+                .mapToLong(JoiningReplica::missingBytes)
+                .sum();
       }
     }
     for (WantedMembers step : record.getStepsList()) {
@@ -204,15 +210,5 @@ public record MembershipJob(JobRecord record) implements Job {
         .flatMap(groupId -> cluster.group(groupId).stream())
         .mapToLong(GroupInfo::sizeBytes)
         .sum();
-  }
-
-  private static long missing(GroupInfo group, String nodeId) {
-    for (MemberInfo member : group.members()) {
-      if (member.nodeId().equals(nodeId) && GroupMembers.isUp(member)) {
-        long lag = Math.min(group.sizeBytes(), member.lagBytes());
-        return Math.max(0, lag - Objects.requireNonNullElse(member.copiedBytes(), 0L));
-      }
-    }
-    return group.sizeBytes();
   }
 }

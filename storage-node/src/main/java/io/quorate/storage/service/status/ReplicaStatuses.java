@@ -31,7 +31,10 @@ final class ReplicaStatuses {
    * @param rejected why peers reject this node, if they do; the replica is then reported as failed
    */
   static ReplicaStatus.Builder of(Replica replica, Optional<Finding> rejected) {
-    ReplicaStatus.Builder status = ReplicaStatus.newBuilder().setGroupId(replica.groupId());
+    ReplicaStatus.Builder status =
+        ReplicaStatus.newBuilder()
+            .setGroupId(replica.groupId())
+            .setJoinedEpoch(replica.joinedEpoch());
     ReplicaState state = replica.state();
     if (state instanceof ReplicaState.Serving serving) {
       serving(serving.group(), status);
