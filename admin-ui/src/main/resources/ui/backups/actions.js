@@ -141,6 +141,7 @@ export function scheduleAction(owned, scopes, present) {
               {
                 label: 'All that are younger than',
                 member: 'keep_within',
+                kind: /** @type {const} */ ('duration'),
                 value: present?.keep_within ?? '',
                 hint: 'Such as 30d',
               },

@@ -132,7 +132,7 @@ class Settings extends Page {
           done: 'Audit log retention saved',
           body: {},
           fields: [
-            { label: 'Maximum age', member: 'max_age', value: audit.max_age, hint: '365d' },
+            { label: 'Maximum age', member: 'max_age', kind: 'duration', value: audit.max_age, hint: '365d' },
             {
               label: 'Maximum entries in the cluster log',
               member: 'max_lines',

@@ -2,7 +2,7 @@
 // The parts from which actions are described. The dialog in change.js shows and sends an action.
 
 import { curl } from '../api/commands.js';
-import { parseSize, zonedTime } from './format.js';
+import { parseSize, typedDuration, zonedTime } from './format.js';
 
 /** @typedef {import('./change.js').Action} Action */
 /** @typedef {import('./change.js').Field} Field */
@@ -18,6 +18,8 @@ function parsed({ kind }, text) {
       return zonedTime(text);
     case 'size':
       return parseSize(text);
+    case 'duration':
+      return typedDuration(text);
     case 'grants':
       return JSON.parse(text);
     case 'rows':

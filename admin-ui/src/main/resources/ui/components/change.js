@@ -59,7 +59,7 @@ import { asCommands } from './parts.js';
  * @property {string} member a path such as `quota.max_bytes` names the member of an object
  * @property {string} [value]
  * @property {string} [hint]
- * @property {'text' | 'time' | 'lines' | 'rows' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants'} [kind]
+ * @property {'text' | 'time' | 'lines' | 'rows' | 'number' | 'list' | 'password' | 'check' | 'size' | 'duration' | 'grants'} [kind]
  * @property {boolean} [required]
  * @property {boolean} [isFolded] whether it is among the options that follow the plan
  * @property {(members: Members) => boolean} [applies] whether it is shown and sent, given the other fields

@@ -3,7 +3,7 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { grantText } from '../api/rights.js';
-import { parseSize } from './format.js';
+import { parseSize, typedDuration } from './format.js';
 import { SHORT_LIST } from './long-choice.js';
 
 /**
@@ -84,8 +84,14 @@ export function fieldInput({ label: words, member, kind = 'text', value = '', hi
       .defaultValue=${value}
       placeholder=${hint ?? nothing}
       ?required=${required}
-      @input=${kind === 'size' ? checkSize : nothing}
+      @input=${kind === 'size' ? checkSize : kind === 'duration' ? checkDuration : nothing}
   /></label>`;
+}
+
+/** Keeps a form from sending an unknown unit. A TTL can be a number of seconds. @param {{target: HTMLInputElement}} event */
+export function checkDuration({ target }) {
+  const isValid = /^(\d*|(\d+(\.\d+)?(ms|[dhms]))+)$/.test(typedDuration(target.value));
+  target.setCustomValidity(isValid ? '' : 'Enter a duration such as 30s, 5m, 2h or 1d.');
 }
 
 /** @type {Row} */

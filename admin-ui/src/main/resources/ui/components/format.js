@@ -54,6 +54,15 @@ export function duration(ms) {
   return `${Math.floor(s / 86400)} d${rest((s % 86400) / 3600, 'h')}`;
 }
 
+/** A duration such as "1 h 30 min" in the API's syntax. @param {string} text */
+export function typedDuration(text) {
+  return text
+    .toLowerCase()
+    .replace(/(?<=[a-z]) +| +(?=[a-z])/g, '')
+    .replace('min', 'm')
+    .trim();
+}
+
 /** @returns {'local' | 'UTC'} */
 export function zone() {
   return localStorage.getItem(ZONE_KEY) === 'UTC' ? 'UTC' : 'local';

@@ -2,7 +2,7 @@
 // An edit of a key that is not saved yet, and the bytes that it would store.
 
 import { bytesOf, textOf } from '../api/bytes.js';
-import { bytes } from '../components/format.js';
+import { bytes, typedDuration } from '../components/format.js';
 import { ttlOf } from './kv.js';
 import { timeLeft } from './times.js';
 import { LAYOUTS, formatted, syntaxError } from './values.js';
@@ -26,14 +26,6 @@ export function whyNotEditable(value) {
   if (value.length > MAX_EDITED) return `it is larger than ${bytes(MAX_EDITED)}`;
   if (/\r(?!\n)/.test(text)) return 'it has carriage returns without line feeds, which the editor would change';
   return text.includes('\r') && /(^|[^\r])\n/.test(text) ? 'it has mixed line ends, which the editor would change' : '';
-}
-
-/** A TTL such as "1 h 30 min" in the API's syntax. @param {string} text */
-export function typedTtl(text) {
-  return text
-    .replace(/(?<=[a-z]) +| +(?=[a-z])/g, '')
-    .replace('min', 'm')
-    .trim();
 }
 
 /** The TTL of a put that leaves a key's expiry as it is. @param {Stored | null | undefined} stored */
@@ -108,6 +100,6 @@ export class Draft {
   /** The TTL to save with. An untouched field keeps the expiry, unless the key is gone. */
   savedTtl() {
     if (this.base && (this.base.lease || this.ttl === null)) return remainingTtl(this.base);
-    return typedTtl(this.shownTtl()) || undefined;
+    return typedDuration(this.shownTtl()) || undefined;
   }
 }

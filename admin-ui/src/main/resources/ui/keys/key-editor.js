@@ -3,6 +3,7 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { bytesOf, differs, label, textOf } from '../api/bytes.js';
+import { checkDuration } from '../components/fields.js';
 import { icon } from '../components/icons.js';
 import { byAuthor } from './author.js';
 import { difference, formatted, syntaxChoice, syntaxError, syntaxOf } from './values.js';
@@ -186,7 +187,10 @@ class KeyEditor extends LitElement {
         autocomplete="off"
         placeholder="Such as 30 min; empty for no expiry"
         .value=${this.draft.shownTtl()}
-        @input=${(/** @type {Event & {target: HTMLInputElement}} */ event) => this.change({ ttl: event.target.value })}
+        @input=${(/** @type {Event & {target: HTMLInputElement}} */ event) => {
+          checkDuration(event);
+          this.change({ ttl: event.target.value });
+        }}
     /></label>`;
   }
 

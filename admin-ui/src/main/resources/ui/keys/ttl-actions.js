@@ -4,7 +4,6 @@
 import { argument, bytesOf, escaped, label } from '../api/bytes.js';
 import { curl } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
-import { typedTtl } from './draft.js';
 import { single } from './kv.js';
 
 /** @typedef {import('../api/api.js').Exchange} Exchange */
@@ -21,10 +20,12 @@ export function expireAction(exchange, { key, lease, mod_revision: revision }) {
     effect: `The key is deleted after this time, counted from now${lease ? `, or earlier if its lease ${lease} ends` : ''}.`,
     method: 'POST',
     path,
-    fields: [{ label: 'Time to live', member: 'ttl', required: true, hint: 'Such as 30s, 5m, 2h or 1d' }],
-    send: ({ ttl }) => single(exchange, { expire: { key, ttl: typedTtl(ttl), if_match: [revision] } }),
+    fields: [
+      { label: 'Time to live', member: 'ttl', kind: 'duration', required: true, hint: 'Such as 30s, 5m, 2h or 1d' },
+    ],
+    send: ({ ttl }) => single(exchange, { expire: { key, ttl, if_match: [revision] } }),
     commands: ({ ttl = '' }) => {
-      const time = typedTtl(ttl).match(/^[0-9.a-z]+$/)?.[0] ?? 'TIME';
+      const time = ttl.match(/^[0-9.a-z]+$/)?.[0] ?? 'TIME';
       return {
         cli: `quorate kv expire --if-revision ${revision} ${argument(name)} ${time}`,
         curl: curl('POST', `${path}&ttl=${time}`, undefined, { 'If-Match': `"${revision}"` }),

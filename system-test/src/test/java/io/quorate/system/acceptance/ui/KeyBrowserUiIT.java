@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 @SlowTest
 @Tag(Suite.UI_KEYS)
 final class KeyBrowserUiIT {
+  private static final String DURATION_HINT = "Enter a duration such as 30s, 5m, 2h or 1d.";
+
   private static final byte[] NONE = {};
   @AutoClose private static Chromium chromium;
   @AutoClose private static DevCluster cluster;
@@ -199,6 +201,8 @@ final class KeyBrowserUiIT {
     open("prefix=ttl/&key=ttl/a").button("Edit").click();
     Locator ttl = screen.page.getByLabel("Time to live");
     assertThat(ttl.inputValue()).isIn("2 h", "1 h 59 min");
+    ttl.fill("5 minutes");
+    assertThat(ttl.evaluate("field => field.validationMessage")).isEqualTo(DURATION_HINT);
     ttl.fill("1 h 30 min");
     screen.button("Save").click();
     screen.waitForText("expires in 1 h 30 min");
@@ -218,7 +222,12 @@ final class KeyBrowserUiIT {
     open("prefix=buttons/&key=buttons/a").button("Set TTL…").click();
     List<String> bodies = new ArrayList<>();
     screen.page.onRequest(request -> bodies.add(String.valueOf(request.postData())));
-    screen.page.getByLabel("Time to live").fill("1 h 30 min");
+    Locator ttl = screen.page.getByLabel("Time to live");
+    ttl.fill("5 minutes");
+    screen.button("Set TTL").click();
+    assertThat(ttl.evaluate("field => field.matches(':focus') && field.validationMessage"))
+        .isEqualTo(DURATION_HINT);
+    ttl.fill("1 h 30 min");
     assertThat(screen.shoot("keys-set-ttl").axe()).isEmpty();
     screen.button("Set TTL").click();
     screen.waitForText("TTL set.");
