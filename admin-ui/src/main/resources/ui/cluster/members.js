@@ -37,8 +37,8 @@ class MembersForm extends Page {
     this.group;
     /** @type {Api['Node'][]} */
     this.nodes = [];
-    /** @type {keyof typeof KINDS} */
-    this.kind = 'replace';
+    /** @type {keyof typeof KINDS | ''} */
+    this.kind = '';
     this.node = '';
     this.spare = '';
     /** The nodes that are chosen as new members. @type {string[]} */
@@ -74,6 +74,7 @@ class MembersForm extends Page {
   plan(event) {
     event.preventDefault();
     const { kind, group } = this;
+    if (!kind) return;
     this.open(
       kind === 'add' || kind === 'learner'
         ? addMembersAction(group.group_id, this.added, kind === 'learner')
@@ -81,18 +82,23 @@ class MembersForm extends Page {
     );
   }
 
-  newMembers() {
-    const outside = this.outside();
-    if (outside.length === 0) {
+  /** The fields of the chosen change. */
+  fields() {
+    const adds = this.kind === 'add' || this.kind === 'learner';
+    if ((adds || this.kind === 'replace') && this.outside().length === 0) {
       return html`<p>Every node that is up is a member already.</p>
         <button type="button" @click=${() => (this.isAddingNode = true)}>Add node…</button>`;
     }
+    return adds ? this.newMembers() : this.member();
+  }
+
+  newMembers() {
     const toggle = (/** @type {string} */ id) =>
       (this.added = this.added.includes(id) ? this.added.filter((other) => other !== id) : [...this.added, id]);
     return html`<fieldset>
         <legend>Nodes</legend>
         ${repeat(
-          outside,
+          this.outside(),
           (id) => id,
           (id) =>
             html`<label class="check"
@@ -126,11 +132,11 @@ class MembersForm extends Page {
     return html`<form class="inline" @submit=${this.plan}>
         ${choice(
           'Change members',
-          Object.entries(KINDS),
+          [['', 'Choose a change'], ...Object.entries(KINDS)],
           this.kind,
-          (value) => (this.kind = /** @type {keyof typeof KINDS} */ (value)),
+          (value) => (this.kind = /** @type {keyof typeof KINDS | ''} */ (value)),
         )}
-        ${this.kind === 'add' || this.kind === 'learner' ? this.newMembers() : this.member()}
+        ${this.kind ? this.fields() : nothing}
       </form>
       ${this.notices()}${this.dialog()}${this.isAddingNode ? html`<q-add-node .overview=${this.overview} @closed=${() => (this.isAddingNode = false)}></q-add-node>` : nothing}`;
   }

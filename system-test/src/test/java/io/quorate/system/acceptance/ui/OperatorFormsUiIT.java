@@ -117,7 +117,12 @@ final class OperatorFormsUiIT {
     free.forEach(cluster::killNode);
     try {
       open("/ui/groups/meta");
-      screen.page.getByLabel("Change members").selectOption("add");
+      Locator change = screen.page.getByLabel("Change members");
+      assertThat(change.inputValue()).isEmpty();
+      assertThat(screen.page.locator("q-members form button").count()).isZero();
+      change.selectOption("replace");
+      screen.button("Add node…").waitFor();
+      change.selectOption("add");
       screen.button("Add node…").waitFor();
       screen.shootDownTo("q-members form", "no-free-node").button("Add node…").click();
       screen.page.locator("q-add-node dialog[open]").waitFor();
