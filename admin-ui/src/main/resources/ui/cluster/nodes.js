@@ -10,7 +10,7 @@ import { icon } from '../components/icons.js';
 import { explained } from '../components/manual.js';
 import { Page } from '../components/page.js';
 import { badge, impairments, table, withCode } from '../components/parts.js';
-import { drainAction, removeNodeAction, restartAction } from './actions.js';
+import { drainAction, rejoinAction, removeNodeAction, restartAction } from './actions.js';
 import './add-node.js';
 import './autopilot.js';
 import './leader-zones.js';
@@ -82,7 +82,14 @@ function isReplaceable({ nodes, groups }, id) {
   return own.length > 0 && own.every((group) => usable.some((node) => hosted([group], node.node_id).length === 0));
 }
 
-/** A page that shows the nodes that are down, each with the next step as a button. */
+/** The findings of the nodes that run, but have lost the data of their replicas. @param {Overview} overview */
+export function lostDirectories({ health, groups }) {
+  return health.findings.filter(
+    ({ code, subject }) => code.startsWith('data_directory_') && hosted(groups, subject).length > 0,
+  );
+}
+
+/** A page that shows the nodes that are down or without their data, each with the next step as a button. */
 export class OutagePage extends Page {
   static properties = { ...Page.properties, isAdding: { state: true }, autopilot: { state: true } };
 
@@ -123,7 +130,10 @@ export class OutagePage extends Page {
   /** The findings that no row of `outages` reports. @param {Overview} overview */
   otherFindings(overview) {
     const down = new Set(this.downNodes(overview).map((node) => node.node_id));
-    return overview.health.findings.filter(({ code, subject }) => code !== 'node_unreachable' || !down.has(subject));
+    const lost = lostDirectories(overview);
+    return overview.health.findings.filter(
+      (finding) => !lost.includes(finding) && (finding.code !== 'node_unreachable' || !down.has(finding.subject)),
+    );
   }
 
   /** @param {Overview} overview */
@@ -136,7 +146,7 @@ export class OutagePage extends Page {
         (node) => this.outage(overview, node),
       );
     const more = down.slice(MAX_OUTAGES);
-    return html`${rows(down.slice(0, MAX_OUTAGES))}${
+    return html`${lostDirectories(overview).map((finding) => this.lostDirectory(overview, finding))}${rows(down.slice(0, MAX_OUTAGES))}${
       more.length > 0
         ? html`<details class="commands">
             <summary>Show ${plural(more.length, 'more unreachable node')}</summary>
@@ -144,6 +154,23 @@ export class OutagePage extends Page {
           </details>`
         : nothing
     }`;
+  }
+
+  /** The remedy names the command only if the node can rejoin. @param {Overview} overview @param {Api['Finding']} finding */
+  lostDirectory({ jobs }, { subject: id, code, remedy }) {
+    const hasJob = jobs.some((job) => job.target === `node/${id}`);
+    return html`<div class="notice bad outage">
+      ${icon('stop')}
+      <div>
+        <strong>Node ${id} runs without its data.</strong> ${explained('findings', code)}
+        <span class="sub">${hasJob ? 'A job is copying its replicas.' : withCode(remedy)}</span>
+      </div>
+      ${
+        this.session.mayOperate() && !hasJob && remedy.includes('cluster rejoin')
+          ? html`<button @click=${() => this.open(rejoinAction(id))}>Rejoin ${id}…</button>`
+          : nothing
+      }
+    </div>`;
   }
 
   /** @param {Overview} overview @param {Node} node */

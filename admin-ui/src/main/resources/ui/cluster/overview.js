@@ -10,7 +10,7 @@ import { findingList, stateOf } from '../components/parts.js';
 import { backupTile } from './backup-tile.js';
 import { storeTotals } from './groups.js';
 import { jobTable } from './jobs.js';
-import { OutagePage } from './nodes.js';
+import { OutagePage, lostDirectories } from './nodes.js';
 import { TENANT } from '../charts/kinds.js';
 import '../charts/charts.js';
 import './first-steps.js';
@@ -188,14 +188,16 @@ function names(groups) {
 }
 
 /** @param {OverviewData} overview @param {Api['MetricsSeries'][]} series @param {unknown} backup */
-function figures({ cluster, groups }, series, backup) {
+function figures(overview, series, backup) {
+  const { cluster, groups } = overview;
+  const lost = lostDirectories(overview).length;
   /** @type {(name: string, format: (value: number) => string) => unknown} */
   const latest = (name, format) => {
     const value = series.find((one) => one.name === name)?.values.findLast((sample) => sample !== null);
     return value === undefined ? '–' : format(value);
   };
   return html`<dl class="figures">
-    ${figure('Nodes up', html`${cluster.nodes_up}<small> of ${cluster.nodes}</small>`)}
+    ${figure('Nodes up', html`${cluster.nodes_up}<small> of ${cluster.nodes}</small>${lost > 0 ? html`<small class="sub">${lost} without data</small>` : nothing}`)}
     ${figure(
       'Groups serving',
       html`${cluster.groups_serving}<small> of ${cluster.groups}</small

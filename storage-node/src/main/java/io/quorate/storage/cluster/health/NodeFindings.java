@@ -93,7 +93,7 @@ public record NodeFindings(
             view ->
                 Findings.error(
                     "data_directory_replaced",
-                    "This node has another data directory than the one the cluster knows.",
+                    self.nodeId() + " has another data directory than the one the cluster knows.",
                     "The other nodes reject it, since it may have lost what it acknowledged. Bring the old directory back. If that is lost, "
                         + (FormatLevel.OPERATIONS.isActiveIn(view)
                             ? "copy its replicas again: quorate cluster rejoin " + self.nodeId()

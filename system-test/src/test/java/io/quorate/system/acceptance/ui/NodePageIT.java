@@ -34,12 +34,18 @@ final class NodePageIT {
       assertThat(screen.shoot("new-disk").axe()).isEmpty();
 
       screen.button("Rejoin with its new disk…").click();
+      screen.page.getByLabel("Type n2 to confirm").waitFor();
+
+      screen.open("/ui/").waitForText("Node n2 runs without its data.");
+      screen.waitForText("1 without data");
+      assertThat(screen.shoot("new-disk-overview").axe()).isEmpty();
+      screen.button("Rejoin n2…").click();
       screen.page.getByLabel("Type n2 to confirm").fill("n2");
       screen.button("Rejoin n2 with its new disk").click();
       screen.waitForJob("n2 has rejoined.");
       cluster.awaitAgreement();
 
-      screen.button("Move its replicas to other nodes…").click();
+      screen.open("/ui/nodes/n2").button("Move its replicas to other nodes…").click();
       screen.waitForText("Last backup of the cluster: none");
       screen.button("Back up first").click();
       screen.waitForJob("Last backup of the cluster: system-");
