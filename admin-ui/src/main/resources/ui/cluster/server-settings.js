@@ -7,18 +7,26 @@ import { plainAction } from '../components/actions.js';
 import { plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { table } from '../components/parts.js';
+import { filterField, table, withCode } from '../components/parts.js';
 
 /** @typedef {Api['ServerSettings']} Server */
-/** @typedef {{key: string, differs: boolean, values: Map<string, string[]>}} Row */
+/**
+ * @typedef {object} Row
+ * @property {string} key
+ * @property {boolean} differs
+ * @property {boolean} changed whether any server's value is not the default
+ * @property {Map<string, string[]>} values each value with the servers that have it
+ * @property {Api['ProcessConfigurationEntry']} [defined] absent if only servers of an earlier release have the key
+ */
 
 class ServerSettings extends Page {
-  static properties = { ...Page.properties, servers: { state: true } };
+  static properties = { ...Page.properties, servers: { state: true }, filter: { state: true } };
 
   constructor() {
     super();
     /** @type {Server[] | null} */
     this.servers = null;
+    this.filter = '';
   }
 
   connectedCallback() {
@@ -61,34 +69,55 @@ class ServerSettings extends Page {
           ${this.session.mayOperate() ? html`<button @click=${() => this.reload()}>Reload…</button>` : nothing}
         </div>
         <p>
-          The settings of all nodes and gateways, with those that differ first. To change one, edit the configuration
-          files and reload them.
+          The settings of all nodes and gateways, with those that differ or are not the default first. To change one,
+          edit the configuration files and reload them.
         </p>
-        ${this.notices()} ${this.servers ? listing(this.servers) : this.loading('Loading the configuration')}
+        ${this.notices()} ${this.servers ? this.listing(this.servers) : this.loading('Loading the configuration')}
       </section>
       ${this.dialog()}`;
   }
+
+  /** @param {Server[]} servers */
+  listing(servers) {
+    const shown = rows(servers).filter(({ key, defined }) =>
+      `${key} ${defined?.meaning ?? ''}`.toLowerCase().includes(this.filter),
+    );
+    return html`${servers.flatMap(remarks).map((text) => html`<p class="notice warn">${icon('warn')}<span>${text}</span></p>`)}
+    ${filterField('Filter by name or meaning', (text) => (this.filter = text))}
+    ${
+      shown.length === 0
+        ? html`<p role="status">No setting matches the filter.</p>`
+        : table(
+            'configuration',
+            [
+              ['Setting', name],
+              ['Value', value, 'whole'],
+              ['Change needs', ({ defined }) => (!defined ? '–' : defined.reloadable ? 'Reload' : 'Restart')],
+              ['Meaning', ({ defined }) => withCode(defined?.meaning ?? '–'), 'whole'],
+            ],
+            shown,
+            { key: (row) => row.key },
+          )
+    }`;
+  }
 }
 
-/** @param {Server[]} servers */
-function listing(servers) {
-  const differs = html`<span class="badge warn">${icon('warn')}Differs</span>`;
-  return html`${servers.flatMap(remarks).map((text) => html`<p class="notice warn">${icon('warn')}<span>${text}</span></p>`)}
-  ${table(
-    'configuration',
-    [
-      ['Setting', (row) => html`<code>${row.key}</code> ${row.differs ? differs : nothing}`],
-      [
-        'Value',
-        ({ values }) =>
-          values.size === 1
-            ? [...values.keys()][0]
-            : [...values].map(([value, names]) => html`<div>${names.join(', ')}: ${value}</div>`),
-        'whole',
-      ],
-    ],
-    rows(servers),
-  )}`;
+/** The name can wrap only after a dot or an underscore. @param {Row} row */
+function name({ key, differs }) {
+  return html`<code>${key.split(/(?<=[._])/).map((part) => html`${part}<wbr />`)}</code>
+    ${differs ? html`<span class="badge warn">${icon('warn')}Differs</span>` : nothing}`;
+}
+
+/** @param {Row} row */
+function value({ values, changed, defined }) {
+  const texts =
+    values.size === 1
+      ? [...values.keys()][0]
+      : [...values].map(([text, names]) => html`<div>${names.join(', ')}: ${text}</div>`);
+  const initial = defined?.default_text;
+  return changed && initial
+    ? html`<strong>${texts}</strong><small class="sub">Default: ${initial}</small>`
+    : html`${texts}${initial ? html` <small>(default)</small>` : nothing}`;
 }
 
 /** What keeps a server from running with its file's settings. @param {Server} server */
@@ -107,15 +136,24 @@ function rows(servers) {
   const byKey = new Map();
   for (const { server, settings = [], differing = [] } of servers) {
     const own = new Map(differing.map((key) => [key, 'not set']));
-    for (const { key, value } of settings) own.set(key, value);
-    for (const [key, value] of own) {
-      const row = byKey.get(key) ?? { key, differs: false, values: new Map() };
+    for (const { key, value, text } of settings) own.set(key, text ?? value);
+    for (const [key, text] of own) {
+      /** @type {Row} */
+      const row = byKey.get(key) ?? { key, differs: false, changed: false, values: new Map() };
+      const entry = settings.find((one) => one.key === key);
       row.differs ||= differing.includes(key);
-      row.values.set(value, [...(row.values.get(value) ?? []), server]);
+      row.changed ||= !!entry?.changed;
+      if (entry?.meaning) row.defined = entry;
+      row.values.set(text, [...(row.values.get(text) ?? []), server]);
       byKey.set(key, row);
     }
   }
-  return [...byKey.values()].sort((a, b) => Number(b.differs) - Number(a.differs) || (a.key < b.key ? -1 : 1));
+  return [...byKey.values()].sort((a, b) => rank(a) - rank(b) || (a.key < b.key ? -1 : 1));
+}
+
+/** A value that overrides a default precedes names and addresses, which have none. @param {Row} row */
+function rank({ differs, changed, defined }) {
+  return differs ? 0 : !changed ? 3 : defined?.default_text ? 1 : 2;
 }
 
 customElements.define('q-server-settings', ServerSettings);

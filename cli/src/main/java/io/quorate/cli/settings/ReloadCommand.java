@@ -5,7 +5,7 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.admin.ClusterRequests.ReloadSettings;
 import io.quorate.client.admin.ServerSettings;
 import io.quorate.client.admin.ServerSettings.SettingChange;
-import io.quorate.proto.time.TimeSpan;
+import io.quorate.runtime.settings.Setting;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -84,10 +84,7 @@ public final class ReloadCommand extends ResultCommand {
   }
 
   private static String text(String key, @Nullable String value) {
-    if (value == null) {
-      return "(default)";
-    }
-    return key.endsWith("_ms") && !value.equals("0") ? TimeSpan.text(Long.parseLong(value)) : value;
+    return value == null ? "(default)" : Setting.withUnit(key, value);
   }
 
   private static String line(ServerSettings server, String text) {

@@ -2,8 +2,10 @@ package io.quorate.cli.settings;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.output.Format;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.ClusterRequests.ListSettings;
+import io.quorate.client.admin.ProcessConfiguration.Entry;
 import io.quorate.client.admin.ServerSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +24,8 @@ import picocli.CommandLine.Parameters;
     name = "settings",
     header = "Show the settings of all nodes and gateways, and where they differ.",
     description = {
-      "Defaults are included, and secrets are masked. Durations are in milliseconds, sizes in bytes.",
+      "Settings that differ or are not the default come first. Secrets are masked. In JSON, \"value\"",
+      "has durations in milliseconds and sizes in bytes, and \"text\" has the unit.",
       "Exit code 8 if a server does not respond, or has rejected its file at the last reload."
     },
     footer = {
@@ -47,9 +50,32 @@ public final class SettingsCommand extends ResultCommand {
   @Nullable String name;
 
   /**
+   * A value with its servers. The members after {@code differs} are those of {@link Entry}.
+   *
    * @param value null if the servers have not set the key
    */
-  record SettingRow(String key, @Nullable String value, List<String> servers, boolean differs) {}
+  record SettingRow(
+      String key,
+      @Nullable String value,
+      List<String> servers,
+      boolean differs,
+      @Nullable String text,
+      @Nullable String defaultText,
+      @Nullable Boolean changed,
+      @Nullable Boolean reloadable,
+      @Nullable String meaning) {
+    /** A value that overrides a default precedes names and addresses, which have none. */
+    int rank() {
+      return differs ? 0 : !Boolean.TRUE.equals(changed) ? 3 : defaultText != null ? 1 : 2;
+    }
+
+    @Nullable String valueCell() {
+      String shown = text == null ? value : text;
+      return rank() < 3 && defaultText != null && !defaultText.equals(shown)
+          ? shown + " (default: " + defaultText + ")"
+          : shown;
+    }
+  }
 
   @Override
   public Integer call() {
@@ -64,12 +90,20 @@ public final class SettingsCommand extends ResultCommand {
                   all.stream().map(ServerSettings::server).collect(Collectors.joining(", "))));
     }
     List<SettingRow> rows = rows(servers);
+    Map<String, SettingRow> lastOfKey = new HashMap<>();
+    rows.stream()
+        .filter(row -> row.meaning() != null)
+        .forEach(row -> lastOfKey.put(row.key(), row));
     print(
         Table.of(SettingRow.class)
             .text("KEY", SettingRow::key)
             .text("SERVERS", row -> String.join(",", row.servers()))
             .text("DIFFERS", row -> row.differs() ? "yes" : null)
-            .text("VALUE", SettingRow::value),
+            .text(
+                "CHANGE NEEDS",
+                row -> row.reloadable() == null ? null : row.reloadable() ? "reload" : "restart")
+            .text("VALUE", SettingRow::valueCell)
+            .withNote(row -> row.equals(lastOfKey.get(row.key())) ? row.meaning() : null),
         rows);
     if (rows.isEmpty()) {
       shell.say(
@@ -82,27 +116,51 @@ public final class SettingsCommand extends ResultCommand {
   }
 
   private List<SettingRow> rows(List<ServerSettings> servers) {
-    Map<SettingRow, List<String>> names = new LinkedHashMap<>();
+    record Value(String key, @Nullable String value, boolean differs) {}
+    Map<Value, List<String>> names = new LinkedHashMap<>();
+    Map<Value, Entry> entries = new HashMap<>();
     for (ServerSettings server : servers) {
-      Map<String, @Nullable String> values = new HashMap<>();
-      server.differing().forEach(key -> values.put(key, null));
-      server.settings().forEach(entry -> values.put(entry.key(), entry.value()));
-      values.forEach(
-          (key, value) ->
-              names
-                  .computeIfAbsent(
-                      new SettingRow(key, value, List.of(), server.differing().contains(key)),
-                      row -> new ArrayList<>())
-                  .add(server.server()));
+      Map<String, Value> values = new HashMap<>();
+      server.differing().forEach(key -> values.put(key, new Value(key, null, true)));
+      for (Entry entry : server.settings()) {
+        Value value =
+            new Value(entry.key(), entry.value(), server.differing().contains(entry.key()));
+        values.put(entry.key(), value);
+        // A server of an earlier release sends no definition.
+        entries.merge(value, entry, (first, next) -> first.meaning() == null ? next : first);
+      }
+      values
+          .values()
+          .forEach(
+              value ->
+                  names.computeIfAbsent(value, same -> new ArrayList<>()).add(server.server()));
     }
     List<SettingRow> rows = new ArrayList<>();
+    Map<String, Integer> ranks = new HashMap<>();
     names.forEach(
-        (row, having) -> {
-          if (row.key().startsWith(prefix) && (row.differs() || !onlyDiffering)) {
-            rows.add(new SettingRow(row.key(), row.value(), having, row.differs()));
+        (value, having) -> {
+          if (value.key().startsWith(prefix) && (value.differs() || !onlyDiffering)) {
+            Entry entry = entries.getOrDefault(value, new Entry(value.key(), ""));
+            SettingRow row =
+                new SettingRow(
+                    value.key(),
+                    value.value(),
+                    having,
+                    value.differs(),
+                    entry.text(),
+                    entry.defaultText(),
+                    entry.changed(),
+                    entry.reloadable(),
+                    entry.meaning());
+            rows.add(row);
+            ranks.merge(row.key(), row.rank(), Math::min);
           }
         });
     rows.sort(Comparator.comparing(SettingRow::key));
+    // Programs get the rows by key.
+    if (format() == null || format() == Format.TABLE) {
+      rows.sort(Comparator.comparingInt(row -> ranks.getOrDefault(row.key(), 0)));
+    }
     return rows;
   }
 }

@@ -130,11 +130,24 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
   }
 
   private SettingsReport report(String reason) {
-    return SettingsReport.newBuilder()
-        .putAllSettings(get().settings())
-        .addAllNeedsRestart(needsRestart)
-        .setRejection(reason)
-        .build();
+    return inForce().addAllNeedsRestart(needsRestart).setRejection(reason).build();
+  }
+
+  private SettingsReport.Builder inForce() {
+    Loaded<T> now = running;
+    SettingsReport.Builder report =
+        SettingsReport.newBuilder().putAllSettings(now.config().settings());
+    now.values()
+        .forEach(
+            (key, value) ->
+                report.putDefinitions(
+                    key,
+                    SettingsReport.Definition.newBuilder()
+                        .setInitial(value.setting().initial())
+                        .setReloadable(value.setting().isReloadable())
+                        .setMeaning(value.setting().meaning())
+                        .build()));
+    return report;
   }
 
   private SettingsReport exclusively(boolean applies) {
@@ -182,8 +195,7 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
       LOG.atLevel(needsRestart.isEmpty() ? Level.INFO : Level.WARN)
           .log("settings reloaded {}", changes);
     }
-    return SettingsReport.newBuilder()
-        .putAllSettings(get().settings())
+    return inForce()
         .addAllApplied(changes.applied())
         .addAllNeedsRestart(changes.needsRestart())
         .build();

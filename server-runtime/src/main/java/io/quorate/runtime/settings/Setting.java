@@ -65,6 +65,21 @@ public record Setting(
     return new Setting(key, CORES, 1, 1_024, false, false, meaning);
   }
 
+  /** Writes a duration or a size with the largest exact unit, and any other value as it is. */
+  public static String withUnit(String key, String value) {
+    if (!value.matches("[1-9][0-9]{0,17}")) {
+      return value;
+    }
+    long number = Long.parseLong(value);
+    if (key.endsWith("_ms")) {
+      return TimeSpan.text(number);
+    }
+    int power = key.contains("bytes") ? Math.min(4, Long.numberOfTrailingZeros(number) / 10) : 0;
+    return power == 0
+        ? value
+        : (number >> (10 * power)) + "KMGT".substring(power - 1, power) + "iB";
+  }
+
   /** Whether the value is text, and not a number or a flag. */
   boolean isText() {
     return max == 0 && !initial.equals("false") && !initial.equals("true");

@@ -4,6 +4,7 @@ import io.quorate.client.admin.ProcessConfiguration;
 import io.quorate.client.admin.ServerSettings;
 import io.quorate.client.admin.ServerSettings.SettingChange;
 import io.quorate.internal.v1.SettingsReport;
+import io.quorate.runtime.settings.Setting;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -82,10 +83,30 @@ final class SettingsComparison {
         server.kind(),
         isOk ? "ok" : "rejected",
         isOk ? null : report.getRejection(),
-        entries(report.getSettingsMap()),
+        entries(report.getSettingsMap()).stream().map(entry -> defined(entry, report)).toList(),
         differing,
         changes(report.getAppliedList()),
         changes(report.getNeedsRestartList()));
+  }
+
+  /** The definition comes from the server, because its release decides the default. */
+  private static ProcessConfiguration.Entry defined(
+      ProcessConfiguration.Entry entry, SettingsReport report) {
+    String key = entry.key();
+    String text = Setting.withUnit(key, entry.value());
+    SettingsReport.Definition definition = report.getDefinitionsMap().get(key);
+    if (definition == null) {
+      return new ProcessConfiguration.Entry(key, entry.value(), text, null, null, null, null);
+    }
+    String initial = definition.getInitial();
+    return new ProcessConfiguration.Entry(
+        key,
+        entry.value(),
+        text,
+        initial.isEmpty() ? null : Setting.withUnit(key, initial),
+        !entry.value().equals(initial),
+        definition.getReloadable(),
+        definition.getMeaning());
   }
 
   static List<ProcessConfiguration.Entry> entries(Map<String, String> settings) {

@@ -2,7 +2,6 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.time.TimeSpan;
 import io.quorate.runtime.settings.Setting;
 import io.quorate.runtime.settings.Settings;
 import io.quorate.system.harness.Distribution;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * their files by: {@code -Ddocs.write=true} regenerates them.
  */
 final class ConfigurationPageTest {
-  private static final long MIB = 1L << 20;
   private static final long GIB = 1L << 30;
 
   private static List<Setting> settings(String part) {
@@ -59,10 +57,7 @@ final class ConfigurationPageTest {
   }
 
   private static String initial(Setting setting) {
-    String text = setting.initial();
-    if (text.matches("[0-9]+")) {
-      text = withUnit(setting, Long.parseLong(text));
-    }
+    String text = Setting.withUnit(setting.key(), setting.initial());
     return text.isEmpty() ? "" : "`" + text + "`";
   }
 
@@ -86,12 +81,6 @@ final class ConfigurationPageTest {
   }
 
   private static String withUnit(Setting setting, long value) {
-    if (value != 0 && setting.key().endsWith("_ms")) {
-      return TimeSpan.text(value);
-    }
-    if (value != 0 && setting.key().contains("bytes") && value % MIB == 0) {
-      return value % GIB == 0 ? (value / GIB) + "GiB" : (value / MIB) + "MiB";
-    }
-    return Long.toString(value);
+    return Setting.withUnit(setting.key(), Long.toString(value));
   }
 }

@@ -69,10 +69,20 @@ final class ReloadIT {
     Await.until(
         "the difference",
         () -> staff("cluster", "settings", "--diff", "raft").out(),
-        out -> out.contains("3600000"));
+        out -> out.contains("1h"));
     Command.Ended shown = staff("cluster", "settings", "--diff", "raft").orFail();
     assertThat(shown.out().lines().skip(1).map(line -> line.strip().replaceAll(" +", " ")))
-        .containsExactly("raft.history_ms n1,n3 yes 600000", "raft.history_ms n2 yes 3600000");
+        .containsExactly(
+            "raft.history_ms n1,n3 yes reload 10m",
+            "raft.history_ms n2 yes reload 1h (default: 10m)",
+            "How long old versions of keys can be read");
+    assertThat(staff("cluster", "settings", "raft").out())
+        .containsSubsequence("raft.history_ms", "raft.batch_bytes")
+        .containsPattern("raft.batch_bytes .* restart +128KiB");
+    assertThat(staff("cluster", "settings", "raft", "--json").out())
+        .containsSubsequence("raft.batch_bytes", "raft.history_ms")
+        .contains(
+            "\"value\":\"3600000\"", "\"text\":\"1h\",\"default_text\":\"10m\",\"changed\":true");
     assertThat(shown.err()).contains("node n2: needs a restart to change node.event_loops");
     assertThat(cluster.node("n2").log()).content().contains("needs_restart=[node.event_loops=77]");
   }
