@@ -17,7 +17,7 @@ x-probe: &probe >-
   read -r _ status _ <&3 && [ "$$status" = 200 ]
 
 x-server: &server
-  image: quorate:${QUORATE_VERSION:-0.7.0}
+  image: quorate:${QUORATE_VERSION:-0.8.0}
   restart: unless-stopped
   stop_grace_period: 1m
   depends_on:
@@ -41,7 +41,7 @@ x-gateway: &gateway
 services:
   # The first start makes the cluster's keys and its first password.
   setup:
-    image: quorate:${QUORATE_VERSION:-0.7.0}
+    image: quorate:${QUORATE_VERSION:-0.8.0}
     user: "0"
     entrypoint: [sh, -ec]
     command:

@@ -110,7 +110,7 @@ final class ConsumerProjectIT {
   @Test
   void theJarHasNothingUnderAnotherLibrarysName() throws IOException {
     Path file =
-        installed.repository().resolve("io/quorate/quorate-client/0.7.0/quorate-client-0.7.0.jar");
+        installed.repository().resolve("io/quorate/quorate-client/0.8.0/quorate-client-0.8.0.jar");
     try (JarFile jar = new JarFile(file.toFile())) {
       assertThat(jar.stream().filter(entry -> !entry.isDirectory()).map(JarEntry::getName))
           .filteredOn(name -> !name.contains("quorate") && !name.startsWith("META-INF/maven/"))
