@@ -175,9 +175,5 @@ final class KeyBlock extends BlockSerializer.Block {
       System.arraycopy(node, suffixes + from, key, prefix, suffix);
       length = prefix + suffix;
     }
-
-    boolean hasKeyOf(Cursor other) {
-      return Arrays.equals(key, 0, length, other.key, 0, other.length);
-    }
   }
 }
