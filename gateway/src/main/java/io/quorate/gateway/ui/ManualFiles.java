@@ -1,6 +1,7 @@
 package io.quorate.gateway.ui;
 
 import io.quorate.proto.bytes.Sha256;
+import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,11 +16,12 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of the manual's site, from the archive that {@code deploy/site/build} writes. They stay
  * in memory as the archive has them, compressed with gzip, so a request never touches a file
- * system. Immutable.
+ * system. Thread-safe.
  */
 final class ManualFiles {
   private static final String SUFFIX = ".gz";
@@ -27,14 +29,37 @@ final class ManualFiles {
 
   private final Map<String, ManualFile> files = new HashMap<>();
 
-  /** The entity tag is weak, because both encodings have it. */
-  record ManualFile(byte[] gzipped, String entityTag) {
-    byte[] plain() {
-      try (InputStream content = new GZIPInputStream(new ByteArrayInputStream(gzipped))) {
-        return content.readAllBytes();
-      } catch (IOException failure) {
-        throw new UncheckedIOException("a file of the manual is damaged", failure);
+  /** One file in both encodings. */
+  static final class ManualFile {
+    private final Buffer gzipped;
+    private final String entityTag;
+    private @Nullable Buffer plain;
+
+    private ManualFile(byte[] gzipped) {
+      this.gzipped = Buffer.buffer(gzipped);
+      String tag = HexFormat.of().formatHex(Sha256.digest().digest(gzipped), 0, TAG_BYTES);
+      this.entityTag = "W/\"" + tag + "\"";
+    }
+
+    Buffer gzipped() {
+      return gzipped;
+    }
+
+    /** The tag is weak, because both encodings have it. */
+    String entityTag() {
+      return entityTag;
+    }
+
+    /** Browsers never need this. It is kept, so that requests can't keep an event loop busy. */
+    synchronized Buffer plain() {
+      if (plain == null) {
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(gzipped.getBytes()))) {
+          plain = Buffer.buffer(in.readAllBytes());
+        } catch (IOException failure) {
+          throw new UncheckedIOException("a file of the manual is damaged", failure);
+        }
       }
+      return plain;
     }
   }
 
@@ -45,9 +70,7 @@ final class ManualFiles {
     }
     try (ZipFile entries = new ZipFile(archive.toFile())) {
       for (ZipEntry entry : Collections.list(entries.entries())) {
-        byte[] content = entries.getInputStream(entry).readAllBytes();
-        String tag = HexFormat.of().formatHex(Sha256.digest().digest(content), 0, TAG_BYTES);
-        files.put(entry.getName(), new ManualFile(content, "W/\"" + tag + "\""));
+        files.put(entry.getName(), new ManualFile(entries.getInputStream(entry).readAllBytes()));
       }
     } catch (IOException failure) {
       throw new UncheckedIOException(

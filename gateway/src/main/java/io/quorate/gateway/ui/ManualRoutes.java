@@ -2,7 +2,6 @@ package io.quorate.gateway.ui;
 
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.ui.ManualFiles.ManualFile;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -17,8 +16,8 @@ import java.util.Map;
 /**
  * Serves the manual's site under {@code /docs/}, without authentication. The site has the admin
  * UI's host, but a generator's scripts. So its pages run in a sandbox with an opaque origin, from
- * which they can use neither the UI's session nor its storage and windows. Immutable; one may serve
- * all event loops.
+ * which they can use neither the UI's session nor its storage and windows. Thread-safe; one may
+ * serve all event loops.
  */
 public final class ManualRoutes implements RouteModule {
   private static final String SITE = "/docs/";
@@ -73,7 +72,7 @@ public final class ManualRoutes implements RouteModule {
   String links() {
     return files
         .find("links.json")
-        .map(file -> new String(file.plain(), StandardCharsets.UTF_8))
+        .map(file -> file.plain().toString(StandardCharsets.UTF_8))
         .orElse("");
   }
 
@@ -133,9 +132,9 @@ public final class ManualRoutes implements RouteModule {
     String extension = name.substring(name.lastIndexOf('.') + 1);
     response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.getOrDefault(extension, TEXT));
     if (UiRoutes.acceptsGzip(request)) {
-      response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip").end(Buffer.buffer(file.gzipped()));
+      response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip").end(file.gzipped());
     } else {
-      response.end(Buffer.buffer(file.plain()));
+      response.end(file.plain());
     }
   }
 }

@@ -8,6 +8,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Serves the admin UI, a single-page application, under {@code /ui/}. Assets have versioned paths
@@ -16,6 +17,7 @@ import java.util.Optional;
  * may serve all event loops.
  */
 public final class UiRoutes implements RouteModule {
+  private static final Pattern REJECTS_GZIP = Pattern.compile("gzip *; *q=0(?![.0]*[1-9])");
   private static final String PAGE = "/ui/";
   private static final String ASSETS = "/ui/a/";
 
@@ -88,7 +90,7 @@ public final class UiRoutes implements RouteModule {
 
   static boolean acceptsGzip(HttpServerRequest request) {
     String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
-    return accepted != null && accepted.contains("gzip") && !accepted.contains("gzip;q=0");
+    return accepted != null && accepted.contains("gzip") && !REJECTS_GZIP.matcher(accepted).find();
   }
 
   private static void send(HttpServerRequest request, UiFile file) {

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ManualRoutesTest {
   private static final Vertx VERTX = Vertx.vertx();
@@ -37,12 +39,13 @@ final class ManualRoutesTest {
           "images/concepts.svg", "<svg/>",
           "links.json", "{\"errors\":{}}");
 
+  private static Path archive;
   private static int withSite;
   private static int withoutSite;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
-    Path archive = directory.resolve("manual.zip");
+    archive = directory.resolve("manual.zip");
     try (ZipOutputStream entries = new ZipOutputStream(Files.newOutputStream(archive))) {
       for (Map.Entry<String, String> file : SITE.entrySet()) {
         entries.putNextEntry(new ZipEntry(file.getKey() + ".gz"));
@@ -95,6 +98,19 @@ final class ManualRoutesTest {
     assertThat(page.body()).isEqualTo(gzip("<h1>Contents</h1>"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"gzip;q=0.8, true", "gzip; q=0.05, true", "gzip;q=0, false", "gzip; q=0.0, false"})
+  void onlyAWeightOfZeroRejectsGzip(String accepted, boolean isCompressed) throws Exception {
+    var headers = get(withSite, "/docs/index.html", "Accept-Encoding", accepted).headers();
+    assertThat(headers.firstValue("content-encoding").isPresent()).isEqualTo(isCompressed);
+  }
+
+  @Test
+  void aFileIsInflatedOnlyOnce() {
+    ManualFiles.ManualFile file = new ManualFiles(archive).find("index.html").orElseThrow();
+    assertThat(file.plain()).isSameAs(file.plain());
+  }
+
   @Test
   void onlyAFileWithAnotherTagIsSentAgain() throws Exception {
     String tag = get(withSite, "/docs/index.html").headers().firstValue("etag").orElseThrow();
@@ -133,13 +149,13 @@ final class ManualRoutesTest {
 
   @Test
   void aDamagedArchiveIsReported(@TempDir Path directory) throws IOException {
-    Path archive = Files.writeString(directory.resolve("manual.zip"), "cut off");
-    assertThatThrownBy(() -> new ManualRoutes(archive))
-        .hasMessageContaining(archive + " can't be read");
+    Path damaged = Files.writeString(directory.resolve("manual.zip"), "cut off");
+    assertThatThrownBy(() -> new ManualRoutes(damaged))
+        .hasMessageContaining(damaged + " can't be read");
   }
 
-  private static int serve(Path archive) {
-    ManualRoutes manual = new ManualRoutes(archive);
+  private static int serve(Path site) {
+    ManualRoutes manual = new ManualRoutes(site);
     return RoutedServer.start(VERTX, manual, new UiRoutes(manual)).actualPort();
   }
 
