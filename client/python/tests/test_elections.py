@@ -47,6 +47,19 @@ def test_an_observer_gets_each_leader_and_value_once(client):
     assert list(observed) == []
 
 
+@pytest.mark.parametrize("name", ["", "a}b", "x" * 513])
+def test_an_observer_rejects_a_name_that_no_election_can_have(client, name):
+    with pytest.raises(ValueError, match="invalid election name"):
+        next(client.observe(name))
+
+
+@pytest.mark.parametrize("lease", ["0" * 16, "8" + "0" * 15])
+def test_an_observer_ignores_a_key_that_the_server_ignores(client, lease):
+    client.put("elections/{e}/" + lease, "nobody")
+    assert client.leader("e") is None
+    assert next(client.observe("e")) is None
+
+
 def test_an_observer_continues_after_a_compaction_and_an_outage(client, monkeypatch):
     async def unavailable(*_):
         monkeypatch.undo()

@@ -8,7 +8,9 @@ from ._lock import BaseLock, queue_prefix
 from ._records import Leader, Record, WatchEvent
 from ._request import Request, once
 
-_LEASE_IN_KEY = re.compile(rb"[0-9a-f]{16}")
+# As for the server, a lease's id is a positive number of 63 bits.
+_LEASE_IN_KEY = re.compile(rb"(?!0{16})[0-7][0-9a-f]{15}")
+_MAX_NAME_BYTES = 512
 
 
 class BaseLeadership(BaseLock):
@@ -28,6 +30,10 @@ class Candidates:
     """Follows the keys of an election, to find each change of its leader or of the value."""
 
     def __init__(self, name: str) -> None:
+        # An observer only scans and watches keys, so the server never sees the name.
+        if not 0 < len(to_bytes(name)) <= _MAX_NAME_BYTES or "}" in name:
+            rule = f"it must be 1 to {_MAX_NAME_BYTES} bytes without '}}'"
+            raise ValueError(f"invalid election name: {rule}")
         self.prefix = queue_prefix(BaseLeadership._QUEUES, name)
         self._records: dict[bytes, Record] = {}
         self.has_reported = False
