@@ -66,6 +66,8 @@ jobs:
           SUITE: ${{ matrix.suite }}
         run: |
           git config --global --add safe.directory "$PWD"
+          # The fuzzer loads a library from there, which Docker forbids by default.
+          mount -o remount,exec /dev/shm
           .ci/run "$SUITE"
       - if: failure()
         uses: actions/upload-artifact@v4
