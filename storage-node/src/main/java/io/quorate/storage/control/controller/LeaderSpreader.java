@@ -46,6 +46,7 @@ public final class LeaderSpreader {
   private static final long MIN_TENURE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final long SLOT_MS = 5_000;
+  private static final long OBSERVE_EVERY_MS = 1_000;
 
   private final String nodeId;
   // Group to the System.nanoTime at which to give up.
@@ -55,6 +56,8 @@ public final class LeaderSpreader {
   private volatile Map<String, Integer> leaderCounts = Map.of();
   private final Map<String, ZoneReturn> returns = new ConcurrentHashMap<>();
   private ZonePreference preference = ZonePreference.of(CatalogView.getDefaultInstance());
+  private final RecentImpairments impaired = new RecentImpairments();
+  private long observedMs = MonotonicClock.nowMs();
   private long lastSlot;
   private Set<String> draining = Set.of();
   private Set<String> joining = Set.of();
@@ -89,6 +92,7 @@ public final class LeaderSpreader {
     returns.keySet().removeIf(groupId -> replicas.find(groupId).isEmpty());
     draining = LeaderBalance.draining(view);
     joining = LeaderBalance.joining(view);
+    observeImpairments(replicas);
     boolean isDraining = draining.contains(nodeId);
     if (!isDraining) {
       spreadNew(replicas, view);
@@ -98,6 +102,14 @@ public final class LeaderSpreader {
     }
     if (inFlight.toCompletableFuture().isDone() && (isDraining || isOwnNewSlot(view))) {
       balance(replicas, view, isDraining);
+    }
+  }
+
+  private void observeImpairments(Replicas replicas) {
+    long nowMs = MonotonicClock.nowMs();
+    if (nowMs - observedMs >= OBSERVE_EVERY_MS) {
+      observedMs = nowMs;
+      replicas.led().forEach(group -> impaired.observe(group.replica().status().members(), nowMs));
     }
   }
 
@@ -178,10 +190,11 @@ public final class LeaderSpreader {
       ledSince.remove(groupId);
     }
     boolean settled = leads && now - ledSince.computeIfAbsent(groupId, g -> now) > MIN_TENURE_NANOS;
+    Set<String> targets = settled || (leads && isDraining) ? caughtUp(replica) : Set.of();
     return new LeaderBalance.LocalGroup(
         groupId,
         replica.leaderHint(),
-        settled || (leads && isDraining) ? caughtUp(replica) : Set.of(),
+        isDraining ? targets : impaired.without(targets),
         Placement.preferredLeader(view, groupId));
   }
 
