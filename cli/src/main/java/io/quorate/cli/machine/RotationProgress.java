@@ -27,6 +27,7 @@ final class RotationProgress {
   private final Shell shell;
   private final Optional<UnfinishedRotation> own;
   private final Path authorities;
+  private final Path passwordFile;
   private MachineState state;
   private MachineClient client;
   private String trusted;
@@ -45,6 +46,7 @@ final class RotationProgress {
     this.shell = shell;
     this.own = own;
     this.authorities = files.authorities();
+    this.passwordFile = files.path(FirstMachine.PASSWORD);
     this.state = state;
     this.trusted = Files.readString(authorities);
     this.client = MachineClient.of(files, state);
@@ -145,6 +147,7 @@ final class RotationProgress {
                   + " Give %s, which has both authorities, to all clients and to the machines that are off."
                   + " Then run: quorate cluster rotate-secrets --clients-ready")
               .formatted(authorities));
+      shell.say(RotationSummary.signInAdvice(record, passwordFile));
     }
     return pauses;
   }

@@ -30,14 +30,7 @@ record RotationSummary(Shell shell, MachineFiles files, SecretsStatus status) {
     shell.say("\nCheck that you know these credentials of the last 30 days:");
     status.getRecentCredentialsList().forEach(line -> shell.say("  " + line));
     shell.say("\nThese steps remain:");
-    step("Sign in again.");
-    if (record.getResetUsersCount() > 0) {
-      step(
-          "Save the new password of %s, which is in %s on the machine that has begun the job."
-              .formatted(
-                  String.join(", ", record.getResetUsersList()),
-                  files.path(FirstMachine.PASSWORD)));
-    }
+    step(signInAdvice(record, files.path(FirstMachine.PASSWORD)));
     step(
         recoveryFile
             .map(RecoveryFile::advice)
@@ -52,10 +45,21 @@ record RotationSummary(Shell shell, MachineFiles files, SecretsStatus status) {
     step("Issue the certificates of clients that call the nodes directly again, if you have any.");
     if (!expelled.isEmpty()) {
       step(
+          "Take %s out of your load balancers, DNS and clients, and out of the gateways' etcd.advertise_urls."
+              .formatted(expelled));
+      step(
           "Replace the backup store's credentials, Consul's token, and what clients have sent to "
               + expelled
               + "; see \"After a leak\" in docs/operating/ACCESS.md.");
     }
+  }
+
+  /** The job ends all sessions, and may reset passwords. */
+  static String signInAdvice(SecretsRecord record, Path passwordFile) {
+    return record.getResetUsersCount() == 0
+        ? "Sign in again."
+        : "Sign in again. Save the new password of %s, which is in %s on the machine that has begun the job."
+            .formatted(String.join(", ", record.getResetUsersList()), passwordFile);
   }
 
   private void step(String text) {
