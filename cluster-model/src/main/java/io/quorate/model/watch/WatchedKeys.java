@@ -15,7 +15,8 @@ import java.util.Arrays;
  *
  * @param end exclusive; empty: no end
  */
-public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter filter) {
+public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter filter)
+    implements Comparable<WatchedKeys> {
   public static WatchedKeys ofKey(int tenantId, byte[] key, ChangeFilter filter) {
     return new WatchedKeys(tenantId, key, Keys.successor(key), filter);
   }
@@ -45,6 +46,17 @@ public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter f
 
   public ReadOperation.Changes fromNow(int[] shards, long epoch) {
     return new ReadOperation.Changes(tenantId, shards, epoch, true, 0, start, end, filter, 0, 0);
+  }
+
+  /**
+   * Keeps a hash map fast when a client chooses keys with equal hashes. The order ignores the
+   * filter, of which there are only a few.
+   */
+  @Override
+  public int compareTo(WatchedKeys other) {
+    int order = Integer.compare(tenantId, other.tenantId);
+    order = order != 0 ? order : Arrays.compareUnsigned(start, other.start);
+    return order != 0 ? order : Arrays.compareUnsigned(end, other.end);
   }
 
   @Override

@@ -23,13 +23,20 @@ import java.util.Map;
 record DeliveryFolder(int tenantId, String path) {
   private static final byte[] ROOT = "deliveries/{".getBytes(ISO_8859_1);
 
+  /** A larger record is not that of a delivery, and would cost an event loop too much. */
+  private static final int MAX_RECORD_BYTES = 64 << 10;
+
+  /** A quick test that a watch must pass before {@link #isWatchedBy} can hold. */
+  static boolean isBelowRoot(WatchedKeys keys) {
+    byte[] start = keys.start();
+    return start.length > ROOT.length && Arrays.equals(start, 0, ROOT.length, ROOT, 0, ROOT.length);
+  }
+
   /** Whether a watch covers exactly one such folder, as that of an instance does. */
   static boolean isWatchedBy(WatchedKeys keys) {
-    byte[] start = keys.start();
-    return start.length > ROOT.length
-        && Arrays.equals(start, 0, ROOT.length, ROOT, 0, ROOT.length)
-        && of(keys).path.indexOf("}/") == start.length - 2
-        && Arrays.equals(keys.end(), KeyPrefix.end(start));
+    return isBelowRoot(keys)
+        && of(keys).path.indexOf("}/") == keys.start().length - 2
+        && Arrays.equals(keys.end(), KeyPrefix.end(keys.start()));
   }
 
   static DeliveryFolder of(WatchedKeys keys) {
@@ -47,8 +54,12 @@ record DeliveryFolder(int tenantId, String path) {
     for (Entry row : scanned.rows()) {
       values.put(new String(row.key(), ISO_8859_1).substring(path.length()), row.value());
     }
+    byte[] json = values.get("record");
+    if (json == null || json.length > MAX_RECORD_BYTES) {
+      return false;
+    }
     try {
-      JsonNode record = ApiJson.MAPPER.readTree(values.getOrDefault("record", new byte[0]));
+      JsonNode record = ApiJson.MAPPER.readTree(json);
       for (JsonNode turn : record.path("turns")) {
         boolean isListed = values.containsKey("instances/" + turn.path("instance").asText());
         if (!turn.path("failure").asText().isEmpty() || (!isListed && !scanned.more())) {
@@ -57,8 +68,8 @@ record DeliveryFolder(int tenantId, String path) {
       }
       return false;
     } catch (IOException damaged) {
-      // No instance can take a turn until the key is repaired.
-      return true;
+      // The instances report such a key, and neither a revert nor a retry would repair it.
+      return false;
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,9 @@ public final class DeliveryMonitor {
 
   /** A round reads at most one folder of each tenant. */
   private static final int MAX_READS_PER_ROUND = 64;
+
+  /** Each monitored folder costs time in every round, even while it is idle. */
+  static final int MAX_FOLDERS_PER_TENANT = 256;
 
   private static final int MAX_ROWS = 1_000;
   private static final int MAX_BYTES = 256 << 10;
@@ -62,7 +66,7 @@ public final class DeliveryMonitor {
   }
 
   private void round() {
-    Map<WatchedKeys, Positions> watched = watches.lastChanges(DeliveryFolder::isWatchedBy);
+    Map<WatchedKeys, Positions> watched = watches.lastChanges(boundedSelection());
     queuedAt.keySet().retainAll(watched.keySet());
     pending.retainAll(watched.keySet());
     for (WatchedKeys keys : List.copyOf(halted)) {
@@ -84,6 +88,15 @@ public final class DeliveryMonitor {
       }
     }
     Future.join(reads).onComplete(ended -> start());
+  }
+
+  /** Selects the watches of one round. */
+  static Predicate<WatchedKeys> boundedSelection() {
+    Map<Integer, Integer> counts = new HashMap<>();
+    return keys ->
+        DeliveryFolder.isBelowRoot(keys)
+            && counts.merge(keys.tenantId(), 1, Integer::sum) <= MAX_FOLDERS_PER_TENANT
+            && DeliveryFolder.isWatchedBy(keys);
   }
 
   /** After a failure, the folder keeps its last result until a later round has read it. */
@@ -110,6 +123,7 @@ public final class DeliveryMonitor {
       LOG.info("delivery halted tenant_id={}", keys.tenantId());
       metrics.haltedDelivery(DeliveryFolder.of(keys), 1);
     } else if (!isHalted && halted.remove(keys)) {
+      LOG.info("delivery no longer halted or watched tenant_id={}", keys.tenantId());
       metrics.haltedDelivery(DeliveryFolder.of(keys), -1);
     }
   }

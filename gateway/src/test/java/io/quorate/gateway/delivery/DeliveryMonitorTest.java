@@ -13,6 +13,8 @@ import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.op.ChangeFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +66,38 @@ final class DeliveryMonitorTest {
                 DeliveryFolder.isWatchedBy(
                     WatchedKeys.ofPrefix(2, prefix.getBytes(UTF_8), ChangeFilter.ALL)))
         .containsExactly("deliveries/{a/}/");
+  }
+
+  @Test
+  void oneTenantsWatchesCostABoundedRound() {
+    Predicate<WatchedKeys> selection = DeliveryMonitor.boundedSelection();
+
+    assertThat(IntStream.range(0, 10_000).mapToObj(i -> folderOf(2, "p" + i)).filter(selection))
+        .hasSize(DeliveryMonitor.MAX_FOLDERS_PER_TENANT);
+    assertThat(selection).accepts(folderOf(3, "p"));
+  }
+
+  @Test
+  void foldersWithEqualHashesHaveAnOrder() {
+    assertThat(folderOf(2, "Aa"))
+        .hasSameHashCodeAs(folderOf(2, "BB"))
+        .isLessThan(folderOf(2, "BB"));
+  }
+
+  @Test
+  void aDamagedOrHugeRecordIsNoHalt() throws InterruptedException {
+    watch("web");
+    for (String record : List.of("{", turn("x".repeat(100_000)))) {
+      put("web", "record", turn("HTTP 503"));
+      awaitHalted(1);
+      put("web", "record", record);
+      awaitHalted(0);
+    }
+  }
+
+  private static WatchedKeys folderOf(int tenantId, String prefix) {
+    byte[] path = ("deliveries/{" + prefix + "}/").getBytes(UTF_8);
+    return WatchedKeys.ofPrefix(tenantId, path, ChangeFilter.ALL);
   }
 
   private static String folder(String prefix) {
