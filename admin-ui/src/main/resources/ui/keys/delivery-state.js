@@ -20,6 +20,8 @@ import { rangeQuery } from './listing.js';
 
 const FORMAT = 1;
 const MAX_KEYS = 5_000;
+/** In characters of JSON. */
+const MAX_SIZE = 16 * 2 ** 20;
 const MAX_PREFIXES = 20;
 const LOST = 'it has stopped or lost its connection during its turn';
 
@@ -37,10 +39,12 @@ const mayRead = (grants, prefix) =>
 async function scan(exchange, queries) {
   /** @type {Row[]} */
   const rows = [];
+  let size = 0;
   for (const query of queries) {
     for await (const page of scanPages(exchange, `${query}&limit=1000`)) {
       rows.push(...page.items);
-      if (rows.length > MAX_KEYS) return { rows, isPartial: true };
+      size += JSON.stringify(page.items).length;
+      if (rows.length > MAX_KEYS || size > MAX_SIZE) return { rows, isPartial: true };
     }
   }
   return { rows, isPartial: false };
@@ -123,7 +127,7 @@ const sha256 = async (bytes) => new Uint8Array(await crypto.subtle.digest('SHA-2
 
 /** The digests of prefixes' current values. It downloads the values again only if a key has changed. */
 export class Digests {
-  /** @type {Map<string, {revisions: string, digest: string}>} */
+  /** @type {Map<string, {revisions: string, digest: string | null}>} */
   known = new Map();
 
   /** @param {Exchange} exchange @param {Delivery} delivery */
@@ -131,11 +135,17 @@ export class Digests {
     const query = rangeQuery(rangeOf(bytesOf(prefix)));
     const { rows: keys, isPartial } = await scan(exchange, [`${query}&keys_only=true`]);
     // For a prefix that is too large to download, the newest state that the record names stands in.
-    if (isPartial) return record.turns.at(-1)?.state ?? record.passed[0];
+    const newest = record.turns.at(-1)?.state ?? record.passed[0];
+    if (isPartial) return newest;
     const revisions = JSON.stringify(keys.map((row) => [row.key, row.mod_revision]));
     const known = this.known.get(prefix);
-    if (known?.revisions === revisions) return known.digest;
-    const values = (await scan(exchange, [query])).rows
+    if (known?.revisions === revisions) return known.digest ?? newest;
+    const scanned = await scan(exchange, [query]);
+    if (scanned.isPartial) {
+      this.known.set(prefix, { revisions, digest: null });
+      return newest;
+    }
+    const values = scanned.rows
       .map((row) => ({ name: decoded(row.key).slice(prefix.length), key: decoded(row.key), value: bytesOf(row.value) }))
       .filter(({ key, value }) => value.length > 0 || !key.endsWith('/'))
       .sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HaltedDeliveries(List<Halt> items, @Nullable String warning) {
   private static final int MAX_KEYS = 5_000;
+  private static final long MAX_BYTES = 16 << 20;
   private static final int MAX_PREFIXES = 20;
 
   /** A group without a quorum must not hold up the rest of a status for long. */
@@ -44,6 +46,25 @@ public record HaltedDeliveries(List<Halt> items, @Nullable String warning) {
   /** The first failure of a prefix's current values. */
   public record Halt(String prefix, String instance, String reason) {}
 
+  /** Any writer can store large values among these keys, which must not fill the heap. */
+  private static final class BoundedRows {
+    final List<KeyValue> list = new ArrayList<>();
+    long bytes;
+
+    boolean isFull() {
+      return list.size() >= MAX_KEYS || bytes >= MAX_BYTES;
+    }
+
+    void read(QuorateClient client, ScanRequest range) {
+      Iterator<KeyValue> rows = client.kv().scan(range.withLimit(MAX_KEYS));
+      while (!isFull() && rows.hasNext()) {
+        KeyValue row = rows.next();
+        list.add(row);
+        bytes += row.key().length + row.requireValue().length;
+      }
+    }
+  }
+
   /** Reads the list; {@code grants} are the caller's, and empty if it has only built-in roles. */
   public static HaltedDeliveries read(QuorateClient client, List<KeyGrant> grants) {
     try {
@@ -51,22 +72,21 @@ public record HaltedDeliveries(List<Halt> items, @Nullable String warning) {
       return of(
           impatient,
           ExpectedError.emptyIf(ErrorCode.PERMISSION_DENIED, () -> scan(impatient, grants))
-              .orElse(List.of()));
+              .orElseGet(BoundedRows::new));
     } catch (QuorateException e) {
       return new HaltedDeliveries(List.of(), "unknown (" + e.detail() + ")");
     }
   }
 
-  private static List<KeyValue> scan(QuorateClient client, List<KeyGrant> grants) {
-    List<KeyValue> rows = new ArrayList<>();
+  private static BoundedRows scan(QuorateClient client, List<KeyGrant> grants) {
+    BoundedRows rows = new BoundedRows();
     for (GrantInfo grant :
         grants.isEmpty() ? List.of(ALL) : grants.stream().map(KeyGrant::info).toList()) {
       byte[] start = isBefore(grant.start(), ALL.start()) ? ALL.start() : grant.start();
       byte[] end =
           grant.end().length > 0 && isBefore(grant.end(), ALL.end()) ? grant.end() : ALL.end();
-      if (grant.read() && isBefore(start, end) && rows.size() < MAX_KEYS) {
-        ScanRequest range = ScanRequest.range(start, end).withLimit(MAX_KEYS - rows.size());
-        client.kv().scan(range).forEachRemaining(rows::add);
+      if (grant.read() && isBefore(start, end) && !rows.isFull()) {
+        rows.read(client, ScanRequest.range(start, end));
       }
     }
     return rows;
@@ -76,11 +96,11 @@ public record HaltedDeliveries(List<Halt> items, @Nullable String warning) {
     return Arrays.compareUnsigned(key, other) < 0;
   }
 
-  private static HaltedDeliveries of(QuorateClient client, List<KeyValue> rows) {
+  private static HaltedDeliveries of(QuorateClient client, BoundedRows rows) {
     List<Halt> items = new ArrayList<>();
-    String warning = rows.size() < MAX_KEYS ? null : "only the first deliveries were checked";
+    String warning = rows.isFull() ? "only the first deliveries were checked" : null;
     int checked = 0;
-    for (Map.Entry<String, Map<String, byte[]>> folder : byPrefix(rows).entrySet()) {
+    for (Map.Entry<String, Map<String, byte[]>> folder : byPrefix(rows.list).entrySet()) {
       try {
         DeliveryView view = new DeliveryKeys(folder.getKey()).view(folder.getValue());
         if (view.record().turns().stream().noneMatch(view::halts)) {
@@ -113,10 +133,19 @@ public record HaltedDeliveries(List<Halt> items, @Nullable String warning) {
   /** While no instance runs, the record keeps the halts of values that have been replaced. */
   private static Optional<Halt> currentHalt(
       QuorateClient client, String prefix, DeliveryView view) {
-    return ExpectedError.emptyIf(
-            ErrorCode.PERMISSION_DENIED, () -> new PrefixHistory(client, prefix).current())
-        .flatMap(state -> view.haltsOf(state.digest()).stream().findFirst())
+    return ExpectedError.emptyIf(ErrorCode.PERMISSION_DENIED, () -> haltsOf(client, prefix, view))
+        .flatMap(halts -> halts.stream().findFirst())
         .map(turn -> new Halt(prefix, turn.name(), turn.failure()));
+  }
+
+  /** For a prefix that is too large to read, all halts count. */
+  private static List<DeliveryRecord.Turn> haltsOf(
+      QuorateClient client, String prefix, DeliveryView view) {
+    BoundedRows rows = new BoundedRows();
+    rows.read(client, ScanRequest.prefix(prefix.getBytes(UTF_8)).withSnapshot(true));
+    return rows.isFull()
+        ? view.record().turns().stream().filter(view::halts).toList()
+        : view.haltsOf(new PrefixHistory(client, prefix).stateOf(rows.list.iterator()).digest());
   }
 
   /** One line for each halt, and one for the warning. */

@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RecentChanges;
 import io.quorate.client.ScanRequest;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,11 +29,12 @@ record PrefixHistory(QuorateClient client, String prefix) {
 
   /** Unlike a live map, this has every acknowledged write. */
   PrefixState current() {
+    return stateOf(client.kv().scan(ScanRequest.prefix(prefix.getBytes(UTF_8)).withSnapshot(true)));
+  }
+
+  PrefixState stateOf(Iterator<KeyValue> rows) {
     Map<String, byte[]> values = new TreeMap<>();
-    client
-        .kv()
-        .scan(ScanRequest.prefix(prefix.getBytes(UTF_8)).withSnapshot(true))
-        .forEachRemaining(row -> set(values, row.key(), row));
+    rows.forEachRemaining(row -> set(values, row.key(), row));
     return PrefixState.of(values);
   }
 

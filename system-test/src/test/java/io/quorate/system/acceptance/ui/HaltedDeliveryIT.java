@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.cli.ExitCode;
+import io.quorate.client.QuorateClient;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.BackgroundCommand;
 import io.quorate.system.harness.Cli;
@@ -73,6 +74,19 @@ final class HaltedDeliveryIT {
     assertThat(cli("kv get api/v").orFail().out().strip()).isEqualTo("good");
     assertThat(status(owner)).doesNotContain("api/");
     awaitMetric(0);
+  }
+
+  @Test
+  void theStatusReadsOnlyABoundedAmountOfValues() throws Exception {
+    try (QuorateClient client = cluster.client("default")) {
+      for (int i = 0; i < 20; i++) {
+        var unused = client.kv().put("deliveries/{zz/}/" + i, new byte[1 << 20]);
+      }
+
+      assertThat(status(owner)).contains("only the first deliveries were checked");
+    } finally {
+      cli("kv delete --prefix deliveries/{zz/}/ --yes").orFail();
+    }
   }
 
   @Test
