@@ -59,6 +59,7 @@ export class BackupsPage extends Page {
     status: { state: true },
     allTimes: { state: true },
     listsTimes: { state: true },
+    hasSurveyed: { state: true },
     restores: { state: true },
     filter: { state: true },
     transfer: { state: true },
@@ -78,6 +79,8 @@ export class BackupsPage extends Page {
     /** The status of the one tenant whose times are shown. @type {Api['BackupStatus'] | null} */
     this.allTimes = null;
     this.listsTimes = false;
+    this.hasSurveyed = false;
+    this.wantedSurveys = 0;
     /** The tenant whose times were requested last. @type {string | undefined} */
     this.chosen = undefined;
     /** Of an owner. @type {Api['Tenant'][]} */
@@ -111,13 +114,32 @@ export class BackupsPage extends Page {
         const tenants = (await request('GET', '/admin/v1/tenants')).items;
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
       }
-      await this.loadStatus();
+      await this.survey();
     });
     // Gateways learn of it a moment after the job has ended.
     if (this.restored.some((tenant) => tenant.name === this.expected)) this.expected = '';
     else if (this.expected && this.isConnected && (!this.problem || isPassing(this.problem))) {
       setTimeout(() => this.load(), FOLLOW_MS);
     }
+  }
+
+  /** A survey of the store is costly, so the calls during one cause a single further one. */
+  async survey() {
+    if (this.wantedSurveys++ > 0) return;
+    try {
+      for (let begun = 0; begun < this.wantedSurveys;) {
+        begun = this.wantedSurveys;
+        await this.loadStatus();
+      }
+    } finally {
+      this.wantedSurveys = 0;
+      this.hasSurveyed = true;
+    }
+  }
+
+  /** The only tenant that this page is about. @returns {string | undefined} */
+  ownTenant() {
+    return this.session.isStaff() ? undefined : this.session.user?.tenant;
   }
 
   /** Shows the times of the chosen tenant, or else of the first one with a usable backup. */
@@ -270,9 +292,24 @@ export class BackupsPage extends Page {
       ${problemList(this.status)} ${tenantTable(tenants)}`;
   }
 
+  /** A restore must not depend on the survey, because its plan checks the time anyway. */
+  unknownTimes() {
+    const tenant = this.ownTenant();
+    const hasBackup = this.backups?.some((backup) => backup.tenants.some(({ name }) => name === tenant));
+    if (!tenant || !hasBackup || !this.hasSurveyed) return nothing;
+    const words = 'The restorable times are not known at the moment. The plan of a restore checks its time.';
+    const restore = () => this.open(restoreToTimeAction(tenant, words, this.session.isOwner()));
+    return html`<div class="section-head">
+        <h2 id="restorable-times">Restorable times of ${inSentence(tenant)}</h2>
+        ${this.session.mayAdminister() || this.session.mayOwn() ? html`<button @click=${restore}>${icon('clock')}Choose a time…</button>` : nothing}
+      </div>
+      <p>${words}</p>`;
+  }
+
   times() {
     const status = this.allTimes;
-    if (!status?.tenants[0]?.ranges.length) return nothing;
+    if (!status) return this.unknownTimes();
+    if (!status.tenants[0]?.ranges.length) return nothing;
     const { tenant } = status.tenants[0];
     const mayRestore = status.archive && isTenant(tenant) && (this.session.mayAdminister() || this.session.mayOwn());
     const scopes = this.restorableScopes();

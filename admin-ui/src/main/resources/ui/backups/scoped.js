@@ -28,6 +28,10 @@ class ScopedBackups extends BackupsPage {
     return this.scope;
   }
 
+  ownTenant() {
+    return isTenant(this.scope) ? this.scope : undefined;
+  }
+
   /** Only the page of all backups shows the status of all tenants. */
   async loadStatus() {
     await this.loadTimes(isTenant(this.scope) && this.ownBackups().length > 0 ? this.scope : undefined);
@@ -67,6 +71,7 @@ class ScopedBackups extends BackupsPage {
     const schedules = this.schedules.filter(
       (one) => scopeOf(one) === this.scope || (scopeOf(one) === 'system' && isTenant(this.scope)),
     );
+    const times = this.times();
     const mayChange = this.session.mayOperate();
     const maySchedule = mayChange && !schedules.some((one) => scopeOf(one) === this.scope);
     const running = this.running().filter(
@@ -90,7 +95,7 @@ class ScopedBackups extends BackupsPage {
             : nothing
         }
       </section>
-      ${this.allTimes ? html`<section>${this.times()}</section>` : nothing}`;
+      ${times === nothing ? nothing : html`<section>${times}</section>`}`;
   }
 
   /** @param {Api['Backup'][]} backups */

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SlowTest
 @Tag(Suite.UI_CLUSTER)
 final class BackupsUiIT {
+  private static final String UPGRADING = "{\"code\":\"conflict\",\"detail\":\"upgrading\"}";
   @AutoClose private static Chromium chromium;
   @AutoClose private static DevCluster cluster;
 
@@ -264,6 +265,19 @@ final class BackupsUiIT {
     assertThat(screen.shoot("backups-timeline").axe()).isEmpty();
     screen.page.setViewportSize(Screen.NARROW, 800);
     assertThat(screen.overflows()).isFalse();
+  }
+
+  @Test
+  void aTimeCanBeChosenWhileTheSurveyFails() throws IOException {
+    var unused = backUp();
+    screen.page.route(
+        Pattern.compile("backup-status"),
+        route -> route.fulfill(new Route.FulfillOptions().setStatus(409).setBody(UPGRADING)));
+
+    open("default").waitForText("The restorable times are not known at the moment.");
+    screen.button("Choose a time…").click();
+
+    assertThat(screen.page.getByLabel("As of").isEditable()).isTrue();
   }
 
   @Test
