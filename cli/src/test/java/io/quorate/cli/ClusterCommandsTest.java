@@ -843,8 +843,8 @@ class ClusterCommandsTest {
     assertThat(status.out())
         .containsPattern("GAPS SINCE BACKUP +ENCRYPTION KEY")
         .containsPattern("b2 +1 \\(2")
-        .containsPattern("T10:00:00Z +2027-01-01T11:00:00Z .* nothing: changes are missing")
-        .containsPattern("T11:30:00Z +2027-01-01T11:30:02Z .* a pause");
+        .containsPattern("T10:00:00Z +2027-01-01T11:00:00Z .* nothing: a gap with missing changes")
+        .containsPattern("T11:30:00Z +2027-01-01T11:30:02Z .* a gap, but no changes are missing");
     assertThat(status.err()).contains("Gaps from 2027-01-01T03:00:00Z to 2027-01-01T11:59:00Z: 2");
   }
 }

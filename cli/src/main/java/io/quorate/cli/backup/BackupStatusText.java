@@ -28,9 +28,9 @@ final class BackupStatusText {
 
   private static final Map<String, String> GAPS =
       Map.of(
-          RestorableRange.PAUSE, "nothing: a pause, no changes are missing",
-          RestorableRange.MISSING, "nothing: changes are missing",
-          RestorableRange.PENDING, "nothing: not archived yet");
+          RestorableRange.PAUSE, "nothing: a gap, but no changes are missing",
+          RestorableRange.MISSING, "nothing: a gap with missing changes",
+          RestorableRange.PENDING, "nothing: a gap that is not archived yet");
 
   /** A range, or the gap after one. */
   private record Period(String from, String to, String source, boolean isGap) {

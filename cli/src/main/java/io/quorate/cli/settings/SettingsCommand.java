@@ -69,11 +69,21 @@ public final class SettingsCommand extends ResultCommand {
       return differs ? 0 : !Boolean.TRUE.equals(changed) ? 3 : defaultText != null ? 1 : 2;
     }
 
+    /** Scripts read the plain value from the fourth column, so it comes first. */
     @Nullable String valueCell() {
-      String shown = text == null ? value : text;
-      return rank() < 3 && defaultText != null && !defaultText.equals(shown)
-          ? shown + " (default: " + defaultText + ")"
-          : shown;
+      List<String> remarks = new ArrayList<>();
+      if (text != null && !text.equals(value)) {
+        remarks.add(text);
+      }
+      if (rank() < 3 && defaultText != null && !defaultText.equals(text)) {
+        remarks.add("default " + defaultText);
+      }
+      if (reloadable != null) {
+        remarks.add("a change needs a " + (reloadable ? "reload" : "restart"));
+      }
+      return value == null || remarks.isEmpty()
+          ? value
+          : value + " (" + String.join("; ", remarks) + ")";
     }
   }
 
@@ -99,9 +109,6 @@ public final class SettingsCommand extends ResultCommand {
             .text("KEY", SettingRow::key)
             .text("SERVERS", row -> String.join(",", row.servers()))
             .text("DIFFERS", row -> row.differs() ? "yes" : null)
-            .text(
-                "CHANGE NEEDS",
-                row -> row.reloadable() == null ? null : row.reloadable() ? "reload" : "restart")
             .text("VALUE", SettingRow::valueCell)
             .withNote(row -> row.equals(lastOfKey.get(row.key())) ? row.meaning() : null),
         rows);

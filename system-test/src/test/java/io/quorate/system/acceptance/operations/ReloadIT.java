@@ -73,12 +73,12 @@ final class ReloadIT {
     Command.Ended shown = staff("cluster", "settings", "--diff", "raft").orFail();
     assertThat(shown.out().lines().skip(1).map(line -> line.strip().replaceAll(" +", " ")))
         .containsExactly(
-            "raft.history_ms n1,n3 yes reload 10m",
-            "raft.history_ms n2 yes reload 1h (default: 10m)",
+            "raft.history_ms n1,n3 yes 600000 (10m; a change needs a reload)",
+            "raft.history_ms n2 yes 3600000 (1h; default 10m; a change needs a reload)",
             "How long old versions of keys can be read");
     assertThat(staff("cluster", "settings", "raft").out())
         .containsSubsequence("raft.history_ms", "raft.batch_bytes")
-        .containsPattern("raft.batch_bytes .* restart +128KiB");
+        .containsPattern("raft.batch_bytes .* 131072 \\(128KiB; a change needs a restart");
     assertThat(staff("cluster", "settings", "raft", "--json").out())
         .containsSubsequence("raft.batch_bytes", "raft.history_ms")
         .contains(
