@@ -21,6 +21,8 @@ import io.quorate.model.machine.SecretsStages;
 import io.quorate.model.machine.SharedFile;
 import io.quorate.model.secret.MasterKeys;
 import io.quorate.runtime.admission.SecretsWatch;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -33,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -167,6 +170,8 @@ final class NewSecretsTest {
   }
 
   @Test
+  @SlowTest
+  @Tag(Suite.START)
   void theIssuingAuthoritysSecretsAreRejected() {
     assertThatThrownBy(() -> verify(files.authority().signer()))
         .hasMessageContaining("does not trust their signer");

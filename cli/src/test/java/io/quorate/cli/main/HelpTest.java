@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Cli;
 import io.quorate.cli.Shell;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +38,8 @@ class HelpTest {
 
   @ParameterizedTest
   @MethodSource("commands")
+  @SlowTest
+  @Tag(Suite.CLIENTS)
   void everyCommandHasHelpWithExamples(List<String> command) {
     String[] args = Stream.concat(command.stream(), Stream.of("--help")).toArray(String[]::new);
     Cli.Result help = new Cli(home).run(args);

@@ -22,6 +22,8 @@ import io.quorate.proto.tls.TlsFiles;
 import io.quorate.runtime.admission.MachineList;
 import io.quorate.runtime.admission.PeerAdmission;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -55,10 +57,13 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections over TLS from the gateway of h2 to the node of h1. */
+@SlowTest
+@Tag(Suite.ACCESS)
 final class MachineGateTest {
   private final Vertx vertx = Vertx.vertx();
   private final MachineAuthority authority =

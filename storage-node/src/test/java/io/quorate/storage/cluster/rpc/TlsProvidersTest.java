@@ -11,6 +11,8 @@ import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.RejectedServers;
 import io.quorate.proto.tls.TlsFiles;
 import io.quorate.proto.vertx.NettyChannels;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -42,6 +44,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +68,8 @@ final class TlsProvidersTest {
 
   @ParameterizedTest
   @CsvSource({"secp256r1, BoringSSL", "secp384r1, BoringSSL", "RSA, BoringSSL", "secp521r1, JDK"})
+  @SlowTest
+  @Tag(Suite.ACCESS)
   void theKeysDecideOnTheProvider(String kind, String provider) throws Exception {
     KeyPair authority = keys(kind);
     int port = serve(credentials(authority, kind));

@@ -19,6 +19,8 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.Json;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +30,15 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Restores in place and reverts of several prefixes and of patterns, such as one namespace's. */
 @Order(16)
 @ExtendWith(SharedCluster.class)
+@SlowTest
+@Tag(Suite.BACKUP)
 final class SelectedKeysIT {
   private static final String UNDO = "To undo this: quorate ";
   private static final String SHOP =
