@@ -218,7 +218,7 @@ export class BackupsPage extends Page {
   }
 
   render() {
-    const owned = this.session.isStaff() ? undefined : this.session.user?.tenant;
+    const owned = this.ownTenant();
     return html`<div class="section-head">
         <h1 id="backups">Backups</h1>
         <div class="title">
@@ -298,12 +298,18 @@ export class BackupsPage extends Page {
     const hasBackup = this.backups?.some((backup) => backup.tenants.some(({ name }) => name === tenant));
     if (!tenant || !hasBackup || !this.hasSurveyed) return nothing;
     const words = 'The restorable times are not known at the moment. The plan of a restore checks its time.';
+    return html`${this.timesHead(tenant, words, true)}
+      <p>${words}</p>`;
+  }
+
+  /** @param {string} tenant @param {string} words for the dialog @param {boolean} offersRestore */
+  timesHead(tenant, words, offersRestore) {
+    const mayRestore = offersRestore && (this.session.mayAdminister() || this.session.mayOwn());
     const restore = () => this.open(restoreToTimeAction(tenant, words, this.session.isOwner()));
     return html`<div class="section-head">
-        <h2 id="restorable-times">Restorable times of ${inSentence(tenant)}</h2>
-        ${this.session.mayAdminister() || this.session.mayOwn() ? html`<button @click=${restore}>${icon('clock')}Choose a time…</button>` : nothing}
-      </div>
-      <p>${words}</p>`;
+      <h2 id="restorable-times">Restorable times of ${inSentence(tenant)}</h2>
+      ${mayRestore ? html`<button @click=${restore}>${icon('clock')}Choose a time…</button>` : nothing}
+    </div>`;
   }
 
   times() {
@@ -311,30 +317,18 @@ export class BackupsPage extends Page {
     if (!status) return this.unknownTimes();
     if (!status.tenants[0]?.ranges.length) return nothing;
     const { tenant } = status.tenants[0];
-    const mayRestore = status.archive && isTenant(tenant) && (this.session.mayAdminister() || this.session.mayOwn());
     const scopes = this.restorableScopes();
     const choose = (/** @type {Event & {target: HTMLSelectElement}} */ { target: { value } }) =>
       scopes.includes(value) && this.attempt(() => this.loadTimes(value));
-    return html`<div class="section-head">
-        <h2 id="restorable-times">Restorable times of ${inSentence(tenant)}</h2>
-        ${
-          mayRestore
-            ? html`<button
-                @click=${() => this.open(restoreToTimeAction(tenant, timesText(status), this.session.isOwner()))}
-              >
-                ${icon('clock')}Choose a time…
-              </button>`
-            : nothing
-        }
-      </div>
-      ${
-        scopes.length > 1
-          ? html`<div class="filter" @input=${choose}>
-              ${fieldInput({ ...scopeField('Show the times of', 'times', scopes), value: tenant })}
-            </div>`
-          : nothing
-      }
-      ${timeline(status, this.listsTimes, (isOpen) => (this.listsTimes = isOpen))}`;
+    return html`${this.timesHead(tenant, timesText(status), status.archive && isTenant(tenant))}
+    ${
+      scopes.length > 1
+        ? html`<div class="filter" @input=${choose}>
+            ${fieldInput({ ...scopeField('Show the times of', 'times', scopes), value: tenant })}
+          </div>`
+        : nothing
+    }
+    ${timeline(status, this.listsTimes, (isOpen) => (this.listsTimes = isOpen))}`;
   }
 
   /** @param {string} [owned] */

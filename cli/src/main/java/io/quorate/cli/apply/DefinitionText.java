@@ -3,6 +3,7 @@ package io.quorate.cli.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.bytes.ByteCount;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows definitions as people write them, and the differences of their settings. Pure. */
 final class DefinitionText {
-  private static final List<String> UNITS = List.of("", "KiB", "MiB", "GiB", "TiB");
 
   private DefinitionText() {}
 
@@ -32,9 +32,8 @@ final class DefinitionText {
       }
       for (String size : List.of("max_bytes", "bytes_per_second")) {
         long bytes = object.path(size).asLong();
-        int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, UNITS.size() - 1);
-        if (bytes > 0 && unit > 0) {
-          object.put(size, (bytes >> (10 * unit)) + UNITS.get(unit));
+        if (bytes > 0 && bytes % 1_024 == 0) {
+          object.put(size, ByteCount.text(bytes));
         }
       }
     }

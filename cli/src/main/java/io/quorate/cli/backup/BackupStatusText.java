@@ -2,7 +2,6 @@ package io.quorate.cli.backup;
 
 import io.quorate.cli.Shell;
 import io.quorate.cli.context.ResultOptions;
-import io.quorate.cli.output.Format;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
 import io.quorate.client.admin.ArchiveLoss;
@@ -40,7 +39,7 @@ final class BackupStatusText {
   }
 
   static void print(Shell shell, ResultOptions options, BackupStatus status) {
-    if (options.format() != null && options.format() != Format.TABLE) {
+    if (!options.printsText()) {
       options.print(status, BackupStatus::checkedAt);
       return;
     }

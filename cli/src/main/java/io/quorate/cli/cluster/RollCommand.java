@@ -7,7 +7,6 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.job.JobCommand;
 import io.quorate.cli.job.JobWait;
 import io.quorate.cli.job.WaitOption;
-import io.quorate.cli.output.Format;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.ListJobs;
@@ -95,7 +94,7 @@ final class RollCommand extends ResultCommand {
     }
     shell.say("restarting " + node);
     ProcessBuilder restart =
-        Shell.script(command, format() != null && format() != Format.TABLE)
+        Shell.script(command, !printsText())
             .redirectOutput(ProcessBuilder.Redirect.INHERIT)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     restart.environment().put("QUORATE_NODE", node);

@@ -17,6 +17,11 @@ public class ResultOptions extends GatewayOptions {
     return output.format();
   }
 
+  /** Whether the output is for people, and not JSON or YAML. */
+  public boolean printsText() {
+    return format() == null || format() == Format.TABLE;
+  }
+
   /** A writer of rows to stdout; the caller closes it. */
   public <T> RowWriter<T> rows(Table<T> table) {
     return output.rows(shell, table);

@@ -83,8 +83,9 @@ public final class DeliveryCommand extends ResultCommand {
     String search = "To find the change: quorate kv changes " + prefix + connection.arguments();
     try (DeliveryBoard board = new DeliveryBoard(follow, this::client, shell::say)) {
       PrefixHistory history = new PrefixHistory(board.client(), follow.folder());
+      PrefixState current = history.current();
       return history
-          .find(board.view().goodStatesBefore(history.current().digest()))
+          .find(current, board.view().goodStatesBefore(current.digest()))
           .map(
               good ->
                   "To undo this: quorate kv revert %s --before %s%s"

@@ -42,8 +42,8 @@ record PrefixHistory(QuorateClient client, String prefix) {
    * Undoes the latest changes in memory until the state has one of these digests; empty if their
    * versions are gone.
    */
-  Optional<Earlier> find(List<String> digests) {
-    Map<String, byte[]> values = new TreeMap<>(current().values());
+  Optional<Earlier> find(PrefixState current, List<String> digests) {
+    Map<String, byte[]> values = new TreeMap<>(current.values());
     for (RecentChanges page :
         client
             .browse()

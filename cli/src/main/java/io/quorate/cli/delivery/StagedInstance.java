@@ -178,7 +178,8 @@ public final class StagedInstance {
       return;
     } else if (found.isEmpty() && !view.haltsOf(state.digest()).isEmpty() && historyReads.isDue()) {
       historyReads.backOff();
-      found = history().find(good).map(PrefixHistory.Earlier::state);
+      PrefixHistory history = history();
+      found = history.find(history.current(), good).map(PrefixHistory.Earlier::state);
       if (found.isEmpty()) {
         log.accept(
             "warning: the cluster no longer has a good state, so this instance waits until the halted change is corrected");

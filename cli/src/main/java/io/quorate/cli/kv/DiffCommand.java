@@ -4,7 +4,6 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.diff.ValueDiff;
-import io.quorate.cli.output.Format;
 import io.quorate.client.KeyValue;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -59,7 +58,7 @@ final class DiffCommand extends ResultCommand {
     String diff = ValueDiff.of(value(old), value(next), !isRaw);
     // On a terminal, the control characters of a value could hide a change.
     String shown = shell.outIsTerminal() ? diff.replaceAll("[\\p{Cc}&&[^\\n\\t]]", "\uFFFD") : diff;
-    if (format() == null || format() == Format.TABLE) {
+    if (printsText()) {
       shell.out().print("--- " + old.label() + "\n+++ " + next.label() + "\n" + shown);
     } else {
       print(

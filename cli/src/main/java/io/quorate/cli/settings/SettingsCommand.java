@@ -2,7 +2,6 @@ package io.quorate.cli.settings;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.context.ResultCommand;
-import io.quorate.cli.output.Format;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.ClusterRequests.ListSettings;
 import io.quorate.client.admin.ProcessConfiguration.Entry;
@@ -165,7 +164,7 @@ public final class SettingsCommand extends ResultCommand {
         });
     rows.sort(Comparator.comparing(SettingRow::key));
     // Programs get the rows by key.
-    if (format() == null || format() == Format.TABLE) {
+    if (printsText()) {
       rows.sort(Comparator.comparingInt(row -> ranks.getOrDefault(row.key(), 0)));
     }
     return rows;

@@ -20,7 +20,8 @@ public record ProcessConfiguration(
       @Schema(
               "The value with its unit, such as `90d`. This and the next members are only in the list of settings")
           @Nullable String text,
-      @Schema("The default, with its unit; absent if there is none") @Nullable String defaultText,
+      @Schema("The default, with its unit; absent for a setting without a default")
+          @Nullable String defaultText,
       @Schema("Whether the value is not the default") @Nullable Boolean changed,
       @Schema("Whether a reload applies a new value; otherwise it needs a restart")
           @Nullable Boolean reloadable,

@@ -36,6 +36,16 @@ public final class ByteCount {
         : OptionalLong.empty();
   }
 
+  /** Writes a size with the largest unit that keeps it exact, such as {@code 512MiB}. */
+  public static String text(long bytes) {
+    int power = bytes > 0 ? Math.min(UNITS.length(), Long.numberOfTrailingZeros(bytes) / 10) : 0;
+    return power == 0
+        ? Long.toString(bytes)
+        : (bytes >> (10 * power))
+            + UNITS.substring(power - 1, power).toUpperCase(Locale.ROOT)
+            + "iB";
+  }
+
   /** The end of an error message that says why a size such as 2GB is rejected; else empty. */
   public static String advice(String text) {
     Matcher parts = AMBIGUOUS.matcher(text);

@@ -74,10 +74,7 @@ public record Setting(
     if (key.endsWith("_ms")) {
       return TimeSpan.text(number);
     }
-    int power = key.contains("bytes") ? Math.min(4, Long.numberOfTrailingZeros(number) / 10) : 0;
-    return power == 0
-        ? value
-        : (number >> (10 * power)) + "KMGT".substring(power - 1, power) + "iB";
+    return key.contains("bytes") ? ByteCount.text(number) : value;
   }
 
   /** Whether the value is text, and not a number or a flag. */

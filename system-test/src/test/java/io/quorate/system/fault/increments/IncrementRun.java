@@ -128,6 +128,9 @@ final class IncrementRun {
     if (outcome.sum() != options.increments()) {
       problems.add("the counters come to " + outcome.sum());
     }
+    if (options.serverKills() > 0 && outcome.resent() == 0) {
+      problems.add("no increment was retried, so the run has tested nothing");
+    }
     return outcome;
   }
 
