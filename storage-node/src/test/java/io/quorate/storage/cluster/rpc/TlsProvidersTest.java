@@ -33,6 +33,8 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -54,6 +56,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TlsProvidersTest {
   @TempDir Path directory;
   private final Vertx vertx = Vertx.vertx();
+  private final Semaphore failuresAtServer = new Semaphore(0);
 
   @BeforeEach
   void requireBoringSsl() {
@@ -85,6 +88,8 @@ final class TlsProvidersTest {
     int port = serve(credentials(authority, serverKind));
     LiveCredentials client = credentials(authority, clientKind);
     assertThatThrownBy(() -> get(client, "127.0.0.1", port)).isInstanceOf(Exception.class);
+    // A client that can't sign fails first, and the server learns of it only from its alert.
+    assertThat(failuresAtServer.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
 
     assertThat(get(client, "127.0.0.1", port)).isEqualTo("JDK");
   }
@@ -118,6 +123,7 @@ final class TlsProvidersTest {
     return vertx
         .createHttpServer(credentials.server(new HttpServerOptions()))
         .requestHandler(request -> request.response().end(provider(request)))
+        .exceptionHandler(failure -> failuresAtServer.release())
         .listen(0, "127.0.0.1")
         .await()
         .actualPort();
