@@ -60,9 +60,10 @@ gateways:
   trustedProxies: []
   # Whether the service has a port for etcd's API too: docs/ETCD.md
   etcd: {enabled: false, port: 2379}
-  # This heap holds 10,000 connections, and the buffers of two event loops: docs/operating/FLEET.md
-  jvm: "-Xmx512m"
-  resources: {requests: {cpu: "1", memory: 768Mi}}
+  # This heap holds about 5,000 connections, and the buffers of two event loops. For 10,000, set -Xmx512m and request 768Mi:
+  # docs/operating/FLEET.md
+  jvm: "-Xmx256m"
+  resources: {requests: {cpu: "1", memory: 512Mi}}
   # A secret of type kubernetes.io/tls with the certificate for clients, for example from cert-manager.
   # Default: gateway.pem of the cluster's secret.
   tlsSecret: ""
