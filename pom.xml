@@ -3,8 +3,7 @@
   The build of Quorate. Every version of every dependency and plugin is pinned here and nowhere else; the modules
   only say what they use. The enforcer fails the build when two versions of one thing meet.
 
-  .mvn/maven.config builds modules in parallel. It turns resumed downloads off, because Maven 3.8 fails when two modules
-  download one library through the same partial file.
+  .mvn/maven.config builds modules in parallel.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -42,121 +41,121 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed time stamp in every jar: the same sources give the same bytes. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Network. Vert.x 5.0.10 as a base (later lines lack modules); core and gRPC have versions of their own. -->
+    <!-- Network. -->
     <netty.version>4.2.22.Final</netty.version>
-    <vertx.version>5.0.10</vertx.version>
-    <!-- 5.0.12 fixes CVE-2026-6860. -->
-    <vertx-core.version>5.0.12</vertx-core.version>
-    <!-- Runs on protobuf 3.25; its health, reflection and transcoding modules do not. -->
-    <vertx-grpc.version>5.0.7</vertx-grpc.version>
-    <!-- JRaft's generated classes fail on protobuf 4. -->
+    <vertx.version>5.2.3</vertx.version>
+    <!-- The core has newer patches than the other modules. -->
+    <vertx-core.version>5.2.5</vertx-core.version>
+    <!-- JRaft's generated classes fail on protobuf 4, which the health, reflection and transcoding modules of Vert.x gRPC need. -->
     <protobuf.version>3.25.9</protobuf.version>
 
     <!-- Consensus and storage. -->
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
-    <disruptor.version>3.3.11</disruptor.version>
-    <jctools.version>2.1.2</jctools.version>
-    <dropwizard-metrics.version>4.0.7</dropwizard-metrics.version>
-    <jna.version>5.14.0</jna.version>
-    <asm.version>6.0</asm.version>
+    <disruptor.version>4.0.0</disruptor.version>
+    <jctools.version>4.0.7</jctools.version>
+    <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
+    <jna.version>5.19.1</jna.version>
+    <asm.version>9.11.1</asm.version>
     <jsr305.version>3.0.2</jsr305.version>
-    <commons-io.version>2.20.0</commons-io.version>
-    <commons-lang3.version>3.18.0</commons-lang3.version>
-    <rocksdb.version>8.8.1</rocksdb.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <kotlin.version>1.9.25</kotlin.version>
-    <eclipse-collections.version>10.4.0</eclipse-collections.version>
-    <guava.version>33.4.8-jre</guava.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <eclipse-collections.version>13.0.0</eclipse-collections.version>
+    <guava.version>33.8.0-jre</guava.version>
     <elsa.version>3.0.0-M5</elsa.version>
-    <lz4.version>1.11.4</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
 
     <!-- The rest of the runtime. -->
-    <jackson.version>2.18.13</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- Protobuf-util and Playwright ask for different ones. -->
-    <gson.version>2.13.2</gson.version>
-    <snakeyaml.version>2.4</snakeyaml.version>
-    <!-- The line 1.5 runs on Jackson 2. -->
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <java-diff-utils.version>4.16</java-diff-utils.version>
-    <micrometer.version>1.15.12</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <gson.version>2.15.0</gson.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <!-- The line 2 runs on Jackson 2. -->
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <caffeine.version>3.3.1</caffeine.version>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <aws-sdk.version>2.59.16</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <!-- The newest that runs on protobuf 3. -->
     <tink.version>1.14.1</tink.version>
     <password4j.version>1.8.4</password4j.version>
     <picocli.version>4.7.7</picocli.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- Only client/spring uses these, and applications bring their own. A BOM of Spring would be downloaded by every build, also that of ./quorate. -->
-    <spring-boot.version>3.4.5</spring-boot.version>
-    <spring-boot-health.version>4.0.0</spring-boot-health.version>
-    <spring-cloud-context.version>4.2.1</spring-cloud-context.version>
-    <spring-cloud-context-boot4.version>5.0.0</spring-cloud-context-boot4.version>
+    <!-- The library is compiled against the oldest Spring Boot that it supports, and also tested with the newest. -->
+    <spring-boot.version>3.4.13</spring-boot.version>
+    <spring-boot-health.version>4.2.1</spring-boot-health.version>
+    <spring-cloud-context.version>4.2.4</spring-cloud-context.version>
+    <spring-cloud-context-boot4.version>5.1.1</spring-cloud-context-boot4.version>
     <jasypt-spring-boot.version>3.0.5</jasypt-spring-boot.version>
 
     <!-- Tests. -->
+    <!-- 4.4.0 has no jar with its dependencies. -->
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- An S3 server; it runs in a process of its own, and has other versions of what we use. -->
     <s3proxy.jar>${maven.multiModuleProjectDirectory}/storage-node/${target.dir}/s3proxy.jar</s3proxy.jar>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <!-- As AssertJ asks for. -->
-    <bytebuddy.version>1.18.3</bytebuddy.version>
-    <archunit.version>1.4.2</archunit.version>
+    <!-- AssertJ uses it. -->
+    <bytebuddy.version>1.18.18</bytebuddy.version>
+    <archunit.version>1.5.1</archunit.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <playwright.version>1.58.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <axe.version>4.11.3</axe.version>
+    <!-- The newest that runs on protobuf 3. -->
     <opentelemetry-proto.version>1.3.2-alpha</opentelemetry-proto.version>
-    <helm.version>0.0.13</helm.version>
+    <helm.version>0.0.21</helm.version>
     <kubernetes.version>27.0.1</kubernetes.version>
 
-    <!-- Static analysis and formatting: the newest that run on a JDK 17 host and on 25. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <error-prone-annotations.version>2.42.0</error-prone-annotations.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <!-- Static analysis and formatting. -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
-    <!-- Plugins that work with Maven 3.8. -->
-    <spotless.version>2.46.1</spotless.version>
-    <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
-    <flatten.version>1.7.3</flatten.version>
-    <jdeb.version>1.14</jdeb.version>
-    <jib.version>3.5.2</jib.version>
+    <!-- Plugins. -->
+    <spotless.version>3.12.0</spotless.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
+    <flatten.version>1.10.2</flatten.version>
+    <jdeb.version>1.15</jdeb.version>
+    <jib.version>3.5.4</jib.version>
     <jib-layer-filter.version>0.3.0</jib-layer-filter.version>
-    <license-plugin.version>2.5.0</license-plugin.version>
-    <maven-assembly.version>3.7.1</maven-assembly.version>
+    <license-plugin.version>2.11.1</license-plugin.version>
+    <maven-assembly.version>3.8.0</maven-assembly.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <maven-clean.version>3.5.0</maven-clean.version>
-    <maven-compiler.version>3.14.1</maven-compiler.version>
-    <maven-dependency.version>3.9.0</maven-dependency.version>
-    <maven-deploy.version>3.1.4</maven-deploy.version>
-    <maven-enforcer.version>3.6.2</maven-enforcer.version>
-    <maven-install.version>3.1.4</maven-install.version>
-    <maven-jar.version>3.5.0</maven-jar.version>
-    <maven-resources.version>3.3.1</maven-resources.version>
-    <maven-shade.version>3.6.0</maven-shade.version>
-    <maven-site.version>3.21.0</maven-site.version>
-    <maven-surefire.version>3.5.4</maven-surefire.version>
+    <maven-compiler.version>3.16.0</maven-compiler.version>
+    <maven-dependency.version>3.11.0</maven-dependency.version>
+    <maven-deploy.version>3.2.0</maven-deploy.version>
+    <maven-enforcer.version>3.8.0</maven-enforcer.version>
+    <maven-install.version>3.2.0</maven-install.version>
+    <maven-jar.version>3.5.1</maven-jar.version>
+    <maven-resources.version>3.5.0</maven-resources.version>
+    <maven-shade.version>3.6.2</maven-shade.version>
+    <maven-site.version>3.22.0</maven-site.version>
+    <maven-surefire.version>3.7.0</maven-surefire.version>
 
     <!-- Where a module's build goes; the quick one has its own, since scripts change its classes and jars. -->
     <target.dir>target</target.dir>
 
     <!-- MapDB unmaps by sun.nio.ch, JRaft and Netty reach into java.nio. The launcher opens the same packages. -->
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
-    <!-- Flags that only newer JDKs know: see the profile jdk-newer. -->
-    <jvm.newer />
+    <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
     <!-- Tests with these tags do not run. The profile "full" adds the slow ones, and system-test/certify runs the long ones. -->
     <it.excluded>slow,long</it.excluded>
     <!-- Optional steps are bound to the phase "none", with which Maven does not even download their plugins. -->
@@ -191,11 +190,9 @@
     <!--
       processing: annotations without a processor are normal here. classfile: jars compiled against annotations
       they do not ship. path: manifests of jars naming absent ones. serial, this-escape: nothing here is serialized
-      or extended by strangers. options: says only that newer JDKs will drop something.
+      or extended by strangers.
     -->
-    <lint.common>-Xlint:all,-processing,-classfile,-path,-serial,-options</lint.common>
-    <lint.newer />
-    <lint>${lint.common}${lint.newer}</lint>
+    <lint>-Xlint:all,-processing,-classfile,-path,-serial,-this-escape</lint>
   </properties>
 
   <repositories>
@@ -309,7 +306,7 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- Network: overrides of the Vert.x BOM. grpc-common must be named too, or the BOM's one comes back. -->
+      <!-- Network: overrides of the Vert.x BOM. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
@@ -319,21 +316,6 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core-logging</artifactId>
         <version>${vertx-core.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-grpc-common</artifactId>
-        <version>${vertx-grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-grpc-client</artifactId>
-        <version>${vertx-grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-grpc-server</artifactId>
-        <version>${vertx-grpc.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
@@ -781,7 +763,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} ${test.jit} ${test.gc} ${test.options}</argLine>
+            <argLine>${jvm.opens} ${jvm.native} -Xmx${test.heap} ${test.jit} ${test.gc} ${test.options}</argLine>
             <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
             <properties>
@@ -809,7 +791,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} -XX:TieredStopAtLevel=1 ${test.gc} ${test.options}</argLine>
+            <argLine>${jvm.opens} ${jvm.native} -Xmx${test.heap} -XX:TieredStopAtLevel=1 ${test.gc} ${test.options}</argLine>
             <!-- Each JVM has a shared cluster of its own. -->
             <forkCount>${it.forks}</forkCount>
             <properties>
@@ -872,7 +854,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -935,10 +917,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence>
                   <!-- What a POM that we override asked for does not matter; what two of them get does. -->
@@ -1030,7 +1012,7 @@
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <!-- Lets NullAway read type annotations from class files on JDK 17. -->
+                  <!-- Lets NullAway read type annotations from class files. -->
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
                 </compilerArgs>
@@ -1201,17 +1183,6 @@
         <jdeb.skip>true</jdeb.skip>
         <!-- Of the classes that servers load: it takes as long as a start. -->
         <exec.skip>true</exec.skip>
-      </properties>
-    </profile>
-    <profile>
-      <!-- JDK 21 and later warn of more, and 24 and later ask for leave to load native code and use Unsafe. -->
-      <id>jdk-newer</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <lint.newer>,-this-escape</lint.newer>
-        <jvm.newer>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.newer>
       </properties>
     </profile>
   </profiles>

@@ -16,6 +16,7 @@ mkdir -p "$work/ui/vendor/editor"
 cp admin-ui/editor/editor.js "$work/ui/vendor/editor"
 
 cd "$work"
+# openapi-typescript needs TypeScript 5.
 npm install --silent --no-audit --no-fund typescript@5.9.3 openapi-typescript@7.13.0 lit@3.3.3 uplot@1.6.32
 node_modules/.bin/openapi-typescript openapi.json --output types/openapi.ts
 # The vendored modules have no types; their packages do.

@@ -73,7 +73,7 @@
           </sourceDirectories>
           <!-- The default directory of an older build can hold outdated classes of the internal messages. -->
           <outputDirectory>${project.build.directory}/generated-sources/api</outputDirectory>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <failOnMissingSources>false</failOnMissingSources>
           <failOnMissingTargets>false</failOnMissingTargets>
         </configuration>

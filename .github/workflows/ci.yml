@@ -46,12 +46,13 @@ jobs:
         suite: ${{ fromJSON(needs.suites.outputs.names) }}
     steps:
       - name: Install git
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git zstd
+        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git zstd
       - uses: actions/checkout@v5
         with:
           # The tests build earlier releases from their commits.
           fetch-depth: 0
           persist-credentials: false
+      - uses: ./.github/actions/toolchains
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository
@@ -83,14 +84,6 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - uses: actions/setup-go@v6
-        with:
-          go-version: stable
-          cache: false
-      - run: go install github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.2.2
+      - uses: ./.github/actions/toolchains
+      - run: go install github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.7.1
       - run: .ci/scan

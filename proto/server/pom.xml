@@ -57,7 +57,7 @@
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
           </sourceDirectories>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <failOnMissingSources>false</failOnMissingSources>
           <failOnMissingTargets>false</failOnMissingTargets>
         </configuration>

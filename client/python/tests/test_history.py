@@ -1,4 +1,4 @@
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import httpx
 import pytest
@@ -19,7 +19,7 @@ def test_every_read_of_a_change_has_its_time_and_author(client):
 
     record = client.get("k")
     assert record.modified_by.user
-    assert record.modified_at.tzinfo == timezone.utc
+    assert record.modified_at.tzinfo == UTC
     for other in (next(client.scan("k")), changes[2].record, client.history("k")[0].record):
         assert (other.modified_at, other.modified_by) == (record.modified_at, record.modified_by)
     assert (changes[1].record, changes[1].modified_by) == (None, record.modified_by)
@@ -58,7 +58,7 @@ def test_expiries_jobs_and_kept_versions_are_decoded(scripted):
     with quorate.Client(scripted(reply({"items": items})).url, "token") as client:
         expired, restored = client.history("k")
 
-    time = datetime(2026, 12, 31, 14, 5, 0, 120_000, timezone.utc)
+    time = datetime(2026, 12, 31, 14, 5, 0, 120_000, UTC)
     assert expired == quorate.Version(9, None, time, quorate.Author(None), False, False)
     assert restored.modified_by == quorate.Author("system/admin", job=12)
     assert (restored.modified_at, restored.kept, restored.gap_after) == (time, True, True)

@@ -3,7 +3,6 @@
 import asyncio
 import sys
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 import aetcd
 import grpc
@@ -13,7 +12,6 @@ TTL_SECONDS = 45
 PAUSE_SECONDS = 0.5
 PATIENCE_SECONDS = 30
 
-T = TypeVar("T")
 Check = Callable[[], Awaitable[None]]
 
 
@@ -30,7 +28,7 @@ class Activity:
         self.name = name
         self.client = connect()
 
-    async def retry(self, call: Callable[[aetcd.Client], Awaitable[T]]) -> T:
+    async def retry[T](self, call: Callable[[aetcd.Client], Awaitable[T]]) -> T:
         while True:
             try:
                 return await call(self.client)

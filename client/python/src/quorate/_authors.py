@@ -36,8 +36,7 @@ def modification_from_headers(headers: httpx.Headers) -> tuple[datetime | None, 
 
 
 def _time(text: str | None) -> datetime | None:
-    # Python 3.10 does not know the suffix Z.
-    return None if text is None else datetime.fromisoformat(text.replace("Z", "+00:00"))
+    return None if text is None else datetime.fromisoformat(text)
 
 
 def _id(text: str | None) -> int | None:

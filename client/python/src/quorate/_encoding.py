@@ -4,12 +4,12 @@ import base64
 import math
 from collections.abc import Mapping
 from numbers import Real
-from typing import Any, TypeAlias
+from typing import Any
 from urllib.parse import quote
 
-Data: TypeAlias = str | bytes
-Json: TypeAlias = dict[str, Any]
-Query: TypeAlias = Mapping[str, Data | int | None]
+type Data = str | bytes
+type Json = dict[str, Any]
+type Query = Mapping[str, Data | int | None]
 
 
 def to_bytes(data: Data) -> bytes:

@@ -4,14 +4,11 @@ import os
 import ssl
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
-from typing import TypeVar
 
 import httpx
 
 from ._errors import PermissionDeniedError, QuorateError
 from ._proxies import proxy_for
-
-Pool = TypeVar("Pool", httpx.Client, httpx.AsyncClient)
 
 # Each waiting thread needs one connection. With a cap, watches could starve the renewal of leases.
 _LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=32)
@@ -39,7 +36,7 @@ class Gateways:
         if self.current == url:
             self.current = self._urls[(self._urls.index(url) + 1) % len(self._urls)]
 
-    def new_pool(self, kind: type[Pool], url: str) -> Pool:
+    def new_pool[Pool: (httpx.Client, httpx.AsyncClient)](self, kind: type[Pool], url: str) -> Pool:
         if not isinstance(self._tls, ssl.SSLContext):
             # gevent has replaced the class, and the old one can't wrap gevent's sockets.
             self._tls = self._new_tls()
@@ -47,7 +44,7 @@ class Gateways:
             return kind(verify=self._tls, limits=_LIMITS, trust_env=False, proxy=proxy_for(url))
         except ImportError:
             reason = "a SOCKS proxy needs the package httpx[socks]"
-        except (ValueError, httpx.InvalidURL):
+        except ValueError, httpx.InvalidURL:
             reason = "its URL is invalid"  # The cause may quote a password.
         detail = f"can't use the proxy for {url}: {reason}; to bypass it, add the host to NO_PROXY"
         raise QuorateError("invalid_argument", detail)

@@ -5,11 +5,9 @@ The protocol is written once, as coroutines that wait only through a `Runtime`. 
 """
 
 from collections.abc import Awaitable, Callable, Coroutine
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 import httpx
-
-T = TypeVar("T")
 
 
 class Flag(Protocol):
@@ -46,8 +44,8 @@ class Runtime(Protocol):
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> object:
         """Runs work in the background. Closing the client may cancel it."""
 
-    def protect(self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
+    def protect[T](self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
         """Runs work to its end, even if the caller is cancelled or does not await the result."""
 
-    async def notify(self, callback: Callable[[T], object], argument: T) -> None:
+    async def notify[T](self, callback: Callable[[T], object], argument: T) -> None:
         """Calls a function of the application, and logs its exception."""

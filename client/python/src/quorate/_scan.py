@@ -29,9 +29,7 @@ class AsyncScan(AsyncIterator[Record]):
         self._page_token: str | None = None
 
     @classmethod
-    async def open(
-        cls, transport: Transport, query: Query, limit: int | None = None
-    ) -> "AsyncScan":
+    async def open(cls, transport: Transport, query: Query, limit: int | None = None) -> AsyncScan:
         scan = cls(transport, query, limit)
         await scan._fetch()
         return scan

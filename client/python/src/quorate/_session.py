@@ -3,7 +3,6 @@
 import math
 import os
 from collections.abc import Awaitable, Callable, Sequence
-from typing import Generic, TypeVar
 from weakref import WeakMethod
 
 from ._credentials import select_credentials
@@ -21,14 +20,10 @@ from ._scan import AsyncScan
 from ._stream import Stream
 from ._transport import Transport
 
-R = TypeVar("R", bound=Runtime)
-L = TypeVar("L", bound=BaseLock)
-M = TypeVar("M", bound=BaseLiveMap)
-
 _MAX_OBSERVE_DELAY_SECONDS = 1
 
 
-class Session(Generic[R]):
+class Session[R: Runtime]:
     """Opens resources for both clients. A failed or cancelled call leaves nothing open."""
 
     def __init__(
@@ -105,7 +100,7 @@ class Session(Generic[R]):
                 return candidates.load(records), stream
         return None
 
-    async def load(self, live_map: M) -> M:
+    async def load[M: BaseLiveMap](self, live_map: M) -> M:
         try:
             self._own(live_map._stop)
             await live_map._feed.load()
@@ -120,7 +115,7 @@ class Session(Generic[R]):
         await _revoke_on_failure(renewal, renewal.start())
         return renewal
 
-    async def lock(
+    async def lock[L: BaseLock](
         self, kind: type[L], name: str, ttl: float, wait: float | None, value: bytes | None = None
     ) -> L:
         if wait is not None:

@@ -74,7 +74,7 @@ class TokenExchange:
         refresh = self._refresh(transport, current)
         try:
             transport.runtime.spawn(refresh, "quorate-token")
-        except RuntimeError as error:  # Python 3.12 starts no thread in an `atexit` function.
+        except RuntimeError as error:  # No thread can start while the interpreter exits.
             refresh.close()
             _logger.debug("refresh of the access token not started error=%s", error)
 
@@ -130,7 +130,7 @@ def _has_expired(jwt: str) -> bool:
     try:
         claims = json.loads(base64.urlsafe_b64decode(jwt.split(".")[1] + "=="))
         return bool(claims["exp"] < time.time() + _CLOCK_SKEW_SECONDS)
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return False  # It is no JWT, so the gateway had another reason to reject it.
 
 

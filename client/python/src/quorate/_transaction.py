@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 import httpx
 
@@ -21,7 +21,7 @@ class Rows:
     digest: str | None
 
 
-Result: TypeAlias = Record | WriteResult | Rows | int | None
+type Result = Record | WriteResult | Rows | int | None
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import httpx
 
@@ -20,8 +20,6 @@ from ._request import Request
 from ._retries import backoff, is_conclusive, may_be_applied, unknown_outcome
 from ._runtime import RoundTrip, Runtime
 
-T = TypeVar("T")
-
 _MAX_DELAY_SECONDS = 2.0
 # A retry that the deadline cuts off would turn a clean rejection into an unknown outcome.
 _MAX_RESERVE_SECONDS = 0.25
@@ -31,7 +29,7 @@ _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.ProxyError)
 
 
 class Credentials(Protocol):
-    async def token(self, transport: "Transport", deadline: float) -> str:
+    async def token(self, transport: Transport, deadline: float) -> str:
         """Returns the bearer token for the next attempt."""
 
     def invalidate(self, token: str) -> bool:
@@ -47,7 +45,7 @@ class Transport:
     credentials: Credentials | None
     timeout: float
 
-    async def call(self, request: Request, decode: Callable[[httpx.Response], T]) -> T:
+    async def call[T](self, request: Request, decode: Callable[[httpx.Response], T]) -> T:
         return await self._retry(request, lambda response, _: decode(response), streams=False)
 
     async def stream(self, request: Request, idle_seconds: float) -> RoundTrip:
@@ -60,7 +58,7 @@ class Transport:
 
         return await self._retry(request, accept, streams=True)
 
-    async def _retry(
+    async def _retry[T](
         self, request: Request, accept: Callable[[httpx.Response, RoundTrip], T], *, streams: bool
     ) -> T:
         pid = os.getpid()

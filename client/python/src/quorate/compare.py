@@ -1,12 +1,12 @@
 """The comparisons of a transaction. All numbers of an absent key are 0."""
 
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from ._encoding import Data, to_json
 from ._lease import BaseLease, to_lease_id
 from ._transaction import Comparison
 
-Relation: TypeAlias = Literal["=", "!=", "<", "<=", ">", ">="]
+type Relation = Literal["=", "!=", "<", "<=", ">", ">="]
 
 
 def exists(key: Data) -> Comparison:

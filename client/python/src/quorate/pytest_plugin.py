@@ -1,7 +1,5 @@
 """Fixtures for pytest, which finds this module by its entry point."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

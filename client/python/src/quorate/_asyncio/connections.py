@@ -14,7 +14,6 @@ from typing import Any
 import httpx
 
 from .._gateways import Gateways
-from .._runtime import T
 from .tasks import Tasks
 
 _MAX_IDLE_CONNECTIONS = 32
@@ -31,14 +30,14 @@ class Connections:
         self._idle: dict[str, list[httpx.AsyncClient]] = {}
         self._busy: dict[AsyncRoundTrip, str] = {}
 
-    def round_trip(self, gateway: str) -> "AsyncRoundTrip":
+    def round_trip(self, gateway: str) -> AsyncRoundTrip:
         idle = self._idle.setdefault(gateway, [])
         pool = idle.pop() if idle else self._gateways.new_pool(httpx.AsyncClient, gateway)
         trip = AsyncRoundTrip(self, pool)
         self._busy[trip] = gateway
         return trip
 
-    def release(self, trip: "AsyncRoundTrip") -> None:
+    def release(self, trip: AsyncRoundTrip) -> None:
         idle = self._idle[self._busy.pop(trip)]
         if trip.is_complete and len(idle) < _MAX_IDLE_CONNECTIONS:
             idle.append(trip.pool)
@@ -93,7 +92,7 @@ class AsyncRoundTrip:
             while await self._next_chunk():
                 pass
 
-    async def _in_task(self, step: Callable[[], Coroutine[Any, Any, T]]) -> T:
+    async def _in_task[T](self, step: Callable[[], Coroutine[Any, Any, T]]) -> T:
         if not self._closed and self._connections.loop is asyncio.get_running_loop():
             task = self._connections.tasks.start(step(), "quorate-http")
             self._task = task

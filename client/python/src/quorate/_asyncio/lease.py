@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from types import TracebackType
-from typing import TypeVar
+from typing import Self
 
 from .._election import BaseLeadership
 from .._encoding import Data
@@ -11,8 +11,6 @@ from .._lease import BaseLease
 from .._lock import BaseLock
 from .resource import AsyncResource
 from .tasks import call_back, detached
-
-L = TypeVar("L", bound="AsyncLease")
 
 
 class AsyncLease(BaseLease, AsyncResource):
@@ -39,7 +37,7 @@ class AsyncLease(BaseLease, AsyncResource):
         self._renewal.revoke()
         await self._renewal.revoked()
 
-    async def __aenter__(self: L) -> L:
+    async def __aenter__(self) -> Self:
         self.check()
         return self
 

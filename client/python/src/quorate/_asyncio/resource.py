@@ -4,10 +4,7 @@ import functools
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Coroutine, Generator
 from types import TracebackType
-from typing import Any, ParamSpec, TypeVar
-
-R = TypeVar("R", bound="AsyncResource")
-P = ParamSpec("P")
+from typing import Any, Self
 
 
 class AsyncResource(ABC):
@@ -17,7 +14,7 @@ class AsyncResource(ABC):
     async def close(self) -> None:
         """Can be called again. It continues in the background if the caller is cancelled."""
 
-    async def __aenter__(self: R) -> R:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(
@@ -29,7 +26,7 @@ class AsyncResource(ABC):
         await self.close()
 
 
-class Opening(Coroutine[Any, Any, R]):
+class Opening[R: AsyncResource](Coroutine[Any, Any, R]):
     """A coroutine that returns a resource, and that also works in `async with`."""
 
     def __init__(self, work: Coroutine[Any, Any, R]) -> None:
@@ -60,7 +57,9 @@ class Opening(Coroutine[Any, Any, R]):
         await self._resource.__aexit__(kind, error, traceback)
 
 
-def opening(method: Callable[P, Coroutine[Any, Any, R]]) -> Callable[P, Opening[R]]:
+def opening[**P, R: AsyncResource](
+    method: Callable[P, Coroutine[Any, Any, R]],
+) -> Callable[P, Opening[R]]:
     @functools.wraps(method)
     def call(*args: P.args, **kwargs: P.kwargs) -> Opening[R]:
         return Opening(method(*args, **kwargs))

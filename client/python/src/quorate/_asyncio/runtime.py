@@ -6,7 +6,6 @@ from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any
 
 from .._gateways import Gateways
-from .._runtime import T
 from .connections import AsyncRoundTrip, Connections
 from .tasks import Shielded, Tasks, call_back, detached
 
@@ -61,13 +60,13 @@ class AsyncRuntime:
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
-    def spawn(self, work: Coroutine[Any, Any, T], name: str) -> asyncio.Task[T]:
+    def spawn[T](self, work: Coroutine[Any, Any, T], name: str) -> asyncio.Task[T]:
         return self._state().background.start(work, name)
 
-    def protect(self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
+    def protect[T](self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
         return Shielded(self._state().protected.start(work, "quorate-protected"))
 
-    async def notify(self, callback: Callable[[T], object], argument: T) -> None:
+    async def notify[T](self, callback: Callable[[T], object], argument: T) -> None:
         # In its own task, the callback's CancelledError can't be taken for that of the caller.
         await asyncio.wait([detached.start(call_back(callback, argument), "quorate-listener")])
 

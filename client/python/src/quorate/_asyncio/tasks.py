@@ -6,12 +6,11 @@ import logging
 import ssl
 from collections.abc import Callable, Coroutine, Generator
 from dataclasses import dataclass
-from typing import Any, Generic
+from typing import Any
 
 import httpx
 
 from .._errors import QuorateError
-from .._runtime import T
 
 _logger = logging.getLogger("quorate")
 
@@ -22,7 +21,7 @@ class Tasks:
     def __init__(self) -> None:
         self._running: set[asyncio.Task[Any]] = set()
 
-    def start(self, work: Coroutine[Any, Any, T], name: str) -> asyncio.Task[T]:
+    def start[T](self, work: Coroutine[Any, Any, T], name: str) -> asyncio.Task[T]:
         task = asyncio.create_task(work, name=name)
         self._running.add(task)
         task.add_done_callback(self._finished)
@@ -47,7 +46,7 @@ class Tasks:
 
 
 @dataclass(frozen=True)
-class Shielded(Generic[T]):
+class Shielded[T]:
     """A task's result. Unlike `asyncio.shield`, it can be awaited any number of times, or never."""
 
     task: asyncio.Task[T]
@@ -62,7 +61,7 @@ detached = Tasks()
 """Tasks that a closing client neither cancels nor waits for, because they may be closing it."""
 
 
-async def call_back(callback: Callable[[T], object], argument: T) -> None:
+async def call_back[T](callback: Callable[[T], object], argument: T) -> None:
     """Calls a plain function or a coroutine function of the application."""
     try:
         if inspect.isawaitable(result := callback(argument)):

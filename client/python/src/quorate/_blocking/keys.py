@@ -2,19 +2,15 @@
 
 import inspect
 from collections.abc import Callable, Coroutine, Iterator
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from .._encoding import Data
 from .._keys import Keys
 from .._records import Record, WriteResult
-from .._runtime import T
 from .._scan import AsyncScan
 from .._transport import Transport
 from .lease import Lease
 from .runtime import run
-
-P = ParamSpec("P")
-U = TypeVar("U")
 
 
 class Scan(Iterator[Record]):
@@ -35,10 +31,10 @@ class Scan(Iterator[Record]):
             raise StopIteration from None
 
 
-def _converted(
+def _converted[T, **P, U](
     method: Callable[Concatenate[Keys, P], Coroutine[Any, Any, T]], convert: Callable[[T], U]
-) -> Callable[Concatenate["BlockingKeys", P], U]:
-    def call(self: "BlockingKeys", /, *args: P.args, **kwargs: P.kwargs) -> U:
+) -> Callable[Concatenate[BlockingKeys, P], U]:
+    def call(self: BlockingKeys, /, *args: P.args, **kwargs: P.kwargs) -> U:
         return convert(run(method(self._keys, *args, **kwargs)))
 
     # With functools.wraps, unittest.mock would take the result for a coroutine function.
@@ -53,9 +49,9 @@ def _converted(
     return call
 
 
-def _blocking(
+def _blocking[T, **P](
     method: Callable[Concatenate[Keys, P], Coroutine[Any, Any, T]],
-) -> Callable[Concatenate["BlockingKeys", P], T]:
+) -> Callable[Concatenate[BlockingKeys, P], T]:
     return _converted(method, lambda result: result)
 
 

@@ -3,7 +3,7 @@
 import os
 from collections.abc import Callable
 from types import TracebackType
-from typing import TypeVar
+from typing import Self
 
 from .._election import BaseLeadership
 from .._encoding import Data
@@ -13,8 +13,6 @@ from .._lock import BaseLock
 from .resource import Resource
 from .runtime import run
 from .threads import start_thread
-
-L = TypeVar("L", bound="Lease")
 
 
 class Lease(BaseLease, Resource):
@@ -42,7 +40,7 @@ class Lease(BaseLease, Resource):
         """Revokes the lease. If that fails, it logs a warning, and the lease expires."""
         self._renewal.revoke()
 
-    def __enter__(self: L) -> L:
+    def __enter__(self) -> Self:
         self.check()
         return self
 

@@ -18,7 +18,7 @@ from .runtime import run
 
 # A child that only starts another program should not scan the prefix.
 _FORK_DELAY_SECONDS = 1
-_following_forks: "weakref.WeakValueDictionary[int, LiveMap]" = weakref.WeakValueDictionary()
+_following_forks: weakref.WeakValueDictionary[int, LiveMap] = weakref.WeakValueDictionary()
 
 
 class LiveMap(Resource, BaseLiveMap):

@@ -2,9 +2,7 @@
 
 from abc import ABC, abstractmethod
 from types import TracebackType
-from typing import TypeVar
-
-R = TypeVar("R", bound="Resource")
+from typing import Self
 
 
 class Resource(ABC):
@@ -14,7 +12,7 @@ class Resource(ABC):
     def close(self) -> None:
         """Can be called again, and from any thread."""
 
-    def __enter__(self: R) -> R:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(

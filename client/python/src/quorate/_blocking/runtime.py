@@ -5,17 +5,16 @@ import threading
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Generator
 from dataclasses import dataclass
-from typing import Any, Generic
+from typing import Any
 
 from .._gateways import Gateways
-from .._runtime import T
 from .connections import BlockingRoundTrip, Pools
 from .threads import start_thread
 
 _logger = logging.getLogger("quorate")
 
 
-def run(work: Coroutine[Any, Any, T]) -> T:
+def run[T](work: Coroutine[Any, Any, T]) -> T:
     """Runs a coroutine in one step. It never suspends, because all waits of its runtime block."""
     try:
         work.send(None)
@@ -41,7 +40,7 @@ class _Flag:
 
 
 @dataclass(frozen=True)
-class _Finished(Generic[T]):
+class _Finished[T]:
     result: T
 
     def __await__(self) -> Generator[Any, None, T]:
@@ -67,10 +66,10 @@ class BlockingRuntime:
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> None:
         start_thread(lambda: run(work), name)
 
-    def protect(self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
+    def protect[T](self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
         return _Finished(run(work))
 
-    async def notify(self, callback: Callable[[T], object], argument: T) -> None:
+    async def notify[T](self, callback: Callable[[T], object], argument: T) -> None:
         try:
             callback(argument)
         except BaseException:  # SystemExit or CancelledError would end the map's thread.

@@ -28,7 +28,7 @@ public record Shell(
 
   /**
    * Returns the shell of this process. The launcher passes which streams are terminals, because
-   * Java 17 can't detect it.
+   * Java can't detect that for each stream.
    */
   public static Shell ofProcess() {
     PrintStream out =

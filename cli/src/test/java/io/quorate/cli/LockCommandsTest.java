@@ -79,7 +79,8 @@ class LockCommandsTest {
                     "--",
                     "sh",
                     "-c",
-                    "while [ ! -e " + gate + " ]; do sleep 0.01; done"));
+                    "while [ ! -e " + gate + " ]; do sleep 0.01; done"),
+            Thread.ofPlatform().daemon()::start);
     awaitHolder();
     Cli.Result refused = cli.run("lock", "deploy", "--wait", "0s", "--", "true");
     assertThat(refused.code()).isEqualTo(6);
@@ -124,16 +125,15 @@ class LockCommandsTest {
   /** Whether the process runs at the moment when the gateway gets the release of the lock. */
   private CompletableFuture<Boolean> runsAtRelease(Path pid) {
     CompletableFuture<Boolean> runs = new CompletableFuture<>();
-    gateway.beforeRequest(
-        request -> {
-          try {
-            if (request.startsWith("DELETE ")) {
-              runs.complete(runs(Long.parseLong(Files.readString(pid).strip())));
-            }
-          } catch (IOException e) {
-            runs.completeExceptionally(e);
-          }
-        });
+    gateway.beforeRequest(request -> {
+      try {
+        if (request.startsWith("DELETE ")) {
+          runs.complete(runs(Long.parseLong(Files.readString(pid).strip())));
+        }
+      } catch (IOException e) {
+        runs.completeExceptionally(e);
+      }
+    });
     return runs;
   }
 
@@ -144,7 +144,8 @@ class LockCommandsTest {
         CompletableFuture.supplyAsync(
             () ->
                 cli.run(
-                    "lock", "deploy", "--ttl", "12s", "--", "sh", "-c", background(pid) + "wait"));
+                    "lock", "deploy", "--ttl", "12s", "--", "sh", "-c", background(pid) + "wait"),
+            Thread.ofPlatform().daemon()::start);
     long background = awaitPid(pid);
     assertThat(runs(background)).isTrue();
     assertThat(cli.run("lease", "revoke", "1").code()).isZero();

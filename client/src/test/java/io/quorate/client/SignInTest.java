@@ -84,7 +84,9 @@ class SignInTest {
         store.renew(
             old,
             stale -> {
-              assertThat(CompletableFuture.supplyAsync(store::load))
+              assertThat(
+                      CompletableFuture.supplyAsync(
+                          store::load, Thread.ofPlatform().daemon()::start))
                   .succeedsWithin(Duration.ofMinutes(1))
                   .isEqualTo(Optional.of(old));
               return fresh;

@@ -3,15 +3,14 @@ package io.quorate.cli.push;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.networknt.schema.AbsoluteIri;
-import com.networknt.schema.JsonNodePath;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaException;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SchemaId;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SchemaValidatorsConfig;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.DialectId;
+import com.networknt.schema.path.NodePath;
 import com.networknt.schema.resource.InputStreamSource;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
@@ -31,8 +30,8 @@ final class SchemaCheck {
   private final String argument;
   private final Path file;
   private final @Nullable NamePatterns names;
-  private final JsonSchema typed;
-  private final JsonSchema untyped;
+  private final Schema typed;
+  private final Schema untyped;
   private boolean isUsed;
 
   /** Loads the schema of an argument {@code [GLOB=]FILE}. */
@@ -44,32 +43,33 @@ final class SchemaCheck {
     SourceNode root = read(file);
     try {
       SchemaLocation dialect =
-          SchemaLocation.of(root.json().path("$schema").asText(SchemaId.V202012));
-      List<String> errors = violations(factory().getSchema(dialect, config(false)), root);
+          SchemaLocation.of(root.json().path("$schema").asText(DialectId.DRAFT_2020_12));
+      List<String> errors = violations(registry(false).getSchema(dialect), root);
       if (!errors.isEmpty()) {
         throw CliException.error("invalid schema: " + errors.get(0));
       }
       SchemaLocation location = SchemaLocation.of(file.toUri().toString());
-      typed = factory().getSchema(location, root.json(), config(false));
-      untyped = factory().getSchema(location, root.json(), config(true));
+      typed = registry(false).getSchema(location, root.json());
+      untyped = registry(true).getSchema(location, root.json());
       typed.initializeValidators();
-    } catch (JsonSchemaException | IllegalArgumentException e) {
+    } catch (SchemaException | IllegalArgumentException e) {
       throw invalid(file, e);
     }
   }
 
-  private static JsonSchemaFactory factory() {
-    return JsonSchemaFactory.getInstance(
-        SpecVersion.VersionFlag.V202012,
-        builder -> builder.schemaLoaders(loaders -> loaders.add(SchemaCheck::load)));
-  }
-
-  private static SchemaValidatorsConfig config(boolean readsStringsAsTypes) {
-    return SchemaValidatorsConfig.builder()
-        .locale(Locale.ENGLISH)
-        .formatAssertionsEnabled(true)
-        .typeLoose(readsStringsAsTypes)
-        .build();
+  private static SchemaRegistry registry(boolean readsStringsAsTypes) {
+    SchemaRegistryConfig config =
+        SchemaRegistryConfig.builder()
+            .locale(Locale.ENGLISH)
+            .formatAssertionsEnabled(true)
+            .typeLoose(readsStringsAsTypes)
+            .build();
+    return SchemaRegistry.withDefaultDialect(
+        SpecificationVersion.DRAFT_2020_12,
+        builder ->
+            builder
+                .schemaRegistryConfig(config)
+                .resourceLoaders(loaders -> loaders.add(SchemaCheck::load)));
   }
 
   /** Returns null only for the standard's own schemas, which are in the library's jar. */
@@ -126,7 +126,7 @@ final class SchemaCheck {
     isUsed = true;
     try {
       return violations(format.hasTypes() ? typed : untyped, document);
-    } catch (JsonSchemaException | IllegalArgumentException e) {
+    } catch (SchemaException | IllegalArgumentException e) {
       throw invalid(file, e);
     } catch (StackOverflowError e) {
       throw new CliException(
@@ -136,10 +136,10 @@ final class SchemaCheck {
     }
   }
 
-  private static List<String> violations(JsonSchema schema, SourceNode document) {
+  private static List<String> violations(Schema schema, SourceNode document) {
     List<String> errors = new ArrayList<>();
-    for (ValidationMessage violation : schema.validate(document.json())) {
-      JsonNodePath path = violation.getInstanceLocation();
+    for (var violation : schema.validate(document.json())) {
+      NodePath path = violation.getInstanceLocation();
       SourceNode node = document;
       for (int i = 0; i < path.getNameCount(); i++) {
         node = node.children().getOrDefault(path.getName(i), node);
@@ -147,7 +147,7 @@ final class SchemaCheck {
       if (violation.getProperty() != null) {
         node = node.children().getOrDefault(violation.getProperty(), node);
       }
-      errors.add(node.line() + (path.getNameCount() == 0 ? "" : ": ") + violation.getMessage());
+      errors.add(node.line() + (path.getNameCount() == 0 ? "" : ": ") + violation);
     }
     return errors;
   }

@@ -204,7 +204,8 @@ final class SignOnLoginTest {
     String port = Integer.toString(ReservedPort.next());
     CompletableFuture<Cli.Result> login =
         CompletableFuture.supplyAsync(
-            () -> login("", "", "--tenant", "shop", "--sso-host", "localhost", "--sso-port", port));
+            () -> login("", "", "--tenant", "shop", "--sso-host", "localhost", "--sso-port", port),
+            Thread.ofPlatform().daemon()::start);
     String redirect = "http://localhost:" + port + "/callback";
     while (!login.isDone() && !opens(URI.create(redirect + "?code=c&state=s"))) {
       TimeUnit.MILLISECONDS.sleep(20);

@@ -23,9 +23,8 @@ final class FolderParserTest {
 
   private static FolderState read(ConfigFormat format, Map<String, String> values) {
     Map<String, KeyValue> keys = new TreeMap<>();
-    values.forEach(
-        (name, value) ->
-            keys.put(name, new KeyValue(name.getBytes(UTF_8), value.getBytes(UTF_8), 1, 1, 1)));
+    values.forEach((name, value) ->
+        keys.put(name, new KeyValue(name.getBytes(UTF_8), value.getBytes(UTF_8), 1, 1, 1)));
     return new FolderParser(format, "data", List.of("application", "shop"), List.of("prod"), false)
         .parse(keys);
   }
@@ -56,6 +55,8 @@ final class FolderParserTest {
     Map<String, Object> expected = new TreeMap<>();
     Stream.of(spring.getPropertyNames())
         .forEach(name -> expected.put(name, spring.getProperty(name)));
+    // An empty map is no property under any version. Only the newest Spring Boot makes it one.
+    expected.remove("limits", "");
 
     assertThat(parse(ConfigFormat.YAML_KEYS, pushed)).isEqualTo(expected);
     assertThat(parse(ConfigFormat.FILES, Map.of("application.yml", file))).isEqualTo(expected);

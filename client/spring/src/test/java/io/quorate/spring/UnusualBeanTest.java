@@ -10,6 +10,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
@@ -111,9 +112,12 @@ final class UnusualBeanTest extends ApplicationFixture {
   }
 
   @Test
-  void aBeanWithResourcesIsCreatedOnce() throws InterruptedException {
+  void aBeanWithResourcesIsNotCopied() throws InterruptedException {
     Connection.OPENED.set(0);
     startAndChange(Connection.class, Map.of("shop/a", "1"));
-    assertThat(Connection.OPENED).hasValue(1);
+    int afterChange = Connection.OPENED.getAndSet(0);
+    // Newer versions of Spring Cloud create an instance of their own to rebind a bean.
+    context.getBean(ConfigurationPropertiesRebinder.class).rebind();
+    assertThat(afterChange).isEqualTo(1 + Connection.OPENED.get());
   }
 }

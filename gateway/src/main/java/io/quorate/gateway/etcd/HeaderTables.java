@@ -1,5 +1,7 @@
 package io.quorate.gateway.etcd;
 
+import static io.vertx.core.http.Http2Settings.HEADER_TABLE_SIZE;
+
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Settings;
@@ -42,6 +44,6 @@ final class HeaderTables {
    */
   private static boolean isProxied(HttpServerRequest call) {
     return call.headers().contains("x-forwarded-for")
-        || call.connection().remoteSettings().getHeaderTableSize() == 0;
+        || call.connection().remoteSettings().getLongOrDefault(HEADER_TABLE_SIZE) == 0;
   }
 }

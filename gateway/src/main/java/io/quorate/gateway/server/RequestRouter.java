@@ -101,7 +101,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     RouteClass route =
         isCall ? RouteClass.GRPC : dataRoute != null ? dataRoute.classOf(request) : classOf(path);
     Ending ending = new Ending(request, route, System.nanoTime());
-    response.endHandler(ending);
+    GuardedConnection.of(request.connection()).whenOver(request, ending);
     Exchange exchange = new Exchange(request, requestId);
     // The read of a key is the hot path, and sets the header itself.
     if (!path.startsWith(KvRoutes.ROOT)) {
@@ -120,18 +120,17 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       return;
     }
     request.pause();
-    caller.onComplete(
-        known -> {
-          ThrottledException.setRetryAfter(known.cause(), response);
-          if (known.failed() && isCall) {
-            exchange.refuseCall(Problems.errorOf(known.cause()));
-          } else if (known.failed()) {
-            exchange.fail(known.cause());
-          } else if (exchange.open()) {
-            dispatch(exchange, ending, path, dataRoute);
-          }
-          request.resume();
-        });
+    caller.onComplete(known -> {
+      ThrottledException.setRetryAfter(known.cause(), response);
+      if (known.failed() && isCall) {
+        exchange.refuseCall(Problems.errorOf(known.cause()));
+      } else if (known.failed()) {
+        exchange.fail(known.cause());
+      } else if (exchange.open()) {
+        dispatch(exchange, ending, path, dataRoute);
+      }
+      request.resume();
+    });
   }
 
   private void dispatch(
@@ -148,9 +147,8 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     if (route == RouteClass.GRPC) {
       serveCall(exchange, ending);
     } else if (dataRoute != null) {
-      request.exceptionHandler(
-          failure ->
-              log.debug("request {} was cut off: {}", exchange.requestId(), failure.getMessage()));
+      request.exceptionHandler(failure ->
+          log.debug("request {} was cut off: {}", exchange.requestId(), failure.getMessage()));
       try {
         dataRoute.handle(exchange);
       } catch (RuntimeException e) {
@@ -191,7 +189,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   }
 
   /** Records metrics, span and usage when a response ends or its client disconnects. */
-  private final class Ending implements Handler<Void> {
+  private final class Ending implements Runnable {
     private final HttpServerRequest request;
     private final RouteClass route;
     private final long begunNanos;
@@ -206,13 +204,9 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     }
 
     @Override
-    public void handle(@Nullable Void ended) {
+    public void run() {
       long nowNanos = System.nanoTime();
       HttpServerResponse response = request.response();
-      if (!response.ended()) {
-        // Over HTTP/2, Vert.x would call this handler again if the route still ends the response.
-        response.endHandler(null);
-      }
       int status = status(response);
       metrics.request(route, status, nowNanos - begunNanos);
       if (span != null) {

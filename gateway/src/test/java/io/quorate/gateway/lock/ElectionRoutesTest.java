@@ -49,7 +49,8 @@ final class ElectionRoutesTest {
     String lease = first.getString("lease");
     assertThat(leader("term").getString("value")).isEqualTo("one");
     CompletableFuture<Answer> waits =
-        CompletableFuture.supplyAsync(() -> send("POST", "term?ttl=1h&wait=20s", "two"));
+        CompletableFuture.supplyAsync(
+            () -> send("POST", "term?ttl=1h&wait=20s", "two"), Thread.ofPlatform().daemon()::start);
     until(() -> json(send("GET", "term", null), 200).getInteger("candidates") >= 2);
     JsonObject proclaimed = json(send("PUT", "term?lease=" + lease, "new"), 200);
     assertThat(proclaimed.getLong("fencing_token")).isEqualTo(first.getLong("fencing_token"));

@@ -45,7 +45,8 @@ final class LockRoutesTest {
   }
 
   private static CompletableFuture<Answer> sendAside(String target) {
-    return CompletableFuture.supplyAsync(() -> send("POST", target));
+    return CompletableFuture.supplyAsync(
+        () -> send("POST", target), Thread.ofPlatform().daemon()::start);
   }
 
   private static JsonObject json(Answer answer, int status) {
@@ -161,13 +162,12 @@ final class LockRoutesTest {
         "lock_held");
     json(send("GET", "/v1/leases"), 200)
         .getJsonArray("items")
-        .forEach(
-            item -> {
-              String lease = ((JsonObject) item).getString("id");
-              if (!lease.equals(holder)) {
-                endLease(lease);
-              }
-            });
+        .forEach(item -> {
+          String lease = ((JsonObject) item).getString("id");
+          if (!lease.equals(holder)) {
+            endLease(lease);
+          }
+        });
     assertThat(send("DELETE", lock + "?lease=" + holder).status()).isEqualTo(204);
     json(RawHttp.once(edge.port(), "POST", target, EdgeFixture.OWNER, null, header), 200);
   }
@@ -371,12 +371,12 @@ final class LockRoutesTest {
       String target = lock + "?ttl=1h&wait=20s";
       waits =
           CompletableFuture.supplyAsync(
-              () -> RawHttp.once(closing.port(), "POST", target, EdgeFixture.OWNER, none));
-      until(
-          () ->
-              RawHttp.once(closing.port(), "GET", lock, EdgeFixture.OWNER, none)
-                  .text()
-                  .contains("\"waiting\":1"));
+              () -> RawHttp.once(closing.port(), "POST", target, EdgeFixture.OWNER, none),
+              Thread.ofPlatform().daemon()::start);
+      until(() ->
+          RawHttp.once(closing.port(), "GET", lock, EdgeFixture.OWNER, none)
+              .text()
+              .contains("\"waiting\":1"));
     }
     assertProblem(of(waits), 503, "unavailable");
   }

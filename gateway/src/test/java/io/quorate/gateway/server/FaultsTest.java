@@ -56,7 +56,8 @@ final class FaultsTest {
   @Test
   void aLeaderThatIsElectedMeanwhileIsWaitedFor() {
     edge.cluster().lead("g1", "");
-    CompletableFuture<Answer> answer = CompletableFuture.supplyAsync(() -> put("x"));
+    CompletableFuture<Answer> answer =
+        CompletableFuture.supplyAsync(() -> put("x"), Thread.ofPlatform().daemon()::start);
     edge.cluster().vertx().setTimer(300, ignored -> edge.cluster().lead("g1", "n2"));
     assertThat(answer.join().status()).isEqualTo(200);
   }
@@ -164,7 +165,8 @@ final class FaultsTest {
   @Test
   void theOtherGroupsGoOn() {
     edge.cluster().node("n1").writeFault = Fault.SILENT;
-    CompletableFuture<Answer> stuck = CompletableFuture.supplyAsync(() -> put("x"));
+    CompletableFuture<Answer> stuck =
+        CompletableFuture.supplyAsync(() -> put("x"), Thread.ofPlatform().daemon()::start);
     Answer other =
         RawHttp.once(
             edge.port(), "PUT", "/v1/kv/" + keyOfShard(1), EdgeFixture.OWNER, new byte[] {1});

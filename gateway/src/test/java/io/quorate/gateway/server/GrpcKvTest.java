@@ -501,6 +501,8 @@ final class GrpcKvTest {
                 request -> {
                   request.headers().set("authorization", EdgeFixture.OWNER);
                   var answer = request.response().compose(GrpcKvTest::collect);
+                  // Without this, Vert.x omits the headers of a call that has no message.
+                  request.writeHead();
                   messages.forEach(request::write);
                   request.end();
                   return answer;

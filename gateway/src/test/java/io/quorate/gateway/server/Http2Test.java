@@ -143,9 +143,8 @@ final class Http2Test {
   private static Future<HttpClientRequest> upload(HttpClientConnection connection) {
     return connection
         .request(new RequestOptions().setMethod(HttpMethod.POST).setURI("/v1/auth/login"))
-        .compose(
-            request ->
-                request.exceptionHandler(reset -> {}).setChunked(true).sendHead().map(request));
+        .compose(request ->
+            request.exceptionHandler(reset -> {}).setChunked(true).writeHead().map(request));
   }
 
   /** A client resets a stream that has a body after HEAD, and after many the connection ends. */
@@ -196,13 +195,12 @@ final class Http2Test {
         await(
             client
                 .request(HttpMethod.GET, edge.port(), "127.0.0.1", "/v1/kv?prefix={cut}")
-                .compose(
-                    request ->
-                        request
-                            .putHeader("Authorization", EdgeFixture.OWNER)
-                            .putHeader("Accept", "application/x-ndjson")
-                            .send()
-                            .map(HttpClientResponse::pause)));
+                .compose(request ->
+                    request
+                        .putHeader("Authorization", EdgeFixture.OWNER)
+                        .putHeader("Accept", "application/x-ndjson")
+                        .send()
+                        .map(HttpClientResponse::pause)));
     edge.cluster().nodes().forEach(node -> node.readFault = Fault.OVERLOADED);
     try {
       Future<Buffer> body = response.body();
@@ -216,35 +214,33 @@ final class Http2Test {
   private static Future<Answer> send(HttpMethod method, String target, Buffer body) {
     return client
         .request(method, edge.port(), "127.0.0.1", target)
-        .compose(
-            request -> {
-              request.putHeader("Authorization", EdgeFixture.OWNER);
-              // The answer is asked for here, on the event loop: attached by the test's thread, it
-              // could come after the first bytes of the body and miss them.
-              return (method.equals(HttpMethod.GET) ? request.send() : request.send(body))
-                  .compose(response -> answer(request, body, response));
-            });
+        .compose(request -> {
+          request.putHeader("Authorization", EdgeFixture.OWNER);
+          // The answer is asked for here, on the event loop: attached by the test's thread, it
+          // could come after the first bytes of the body and miss them.
+          return (method.equals(HttpMethod.GET) ? request.send() : request.send(body))
+              .compose(response -> answer(request, body, response));
+        });
   }
 
   private static Future<Answer> answer(
       HttpClientRequest request, Buffer sent, HttpClientResponse response) {
     return response
         .body()
-        .map(
-            bytes -> {
-              Contract.documented()
-                  .verify(
-                      new Call(
-                          request.getMethod().name(),
-                          request.getURI(),
-                          request.headers(),
-                          sent.getBytes(),
-                          response.statusCode(),
-                          response.headers(),
-                          bytes.getBytes(),
-                          false));
-              return new Answer(response.statusCode(), response.getHeader("ETag"), bytes);
-            });
+        .map(bytes -> {
+          Contract.documented()
+              .verify(
+                  new Call(
+                      request.getMethod().name(),
+                      request.getURI(),
+                      request.headers(),
+                      sent.getBytes(),
+                      response.statusCode(),
+                      response.headers(),
+                      bytes.getBytes(),
+                      false));
+          return new Answer(response.statusCode(), response.getHeader("ETag"), bytes);
+        });
   }
 
   private static <T> T await(Future<T> future) {

@@ -22,7 +22,8 @@ final class ShutdownTest {
       edge.cluster().nodes().forEach(node -> node.delayMs = 700);
       CompletableFuture<Integer> answer =
           CompletableFuture.supplyAsync(
-              () -> busy.send("PUT", "/v1/kv/a", EdgeFixture.OWNER, new byte[] {2}).status());
+              () -> busy.send("PUT", "/v1/kv/a", EdgeFixture.OWNER, new byte[] {2}).status(),
+              Thread.ofPlatform().daemon()::start);
       Thread.sleep(200);
       long begun = System.nanoTime();
       Future<Void> stopped = edge.gateway().shutdown();

@@ -5,7 +5,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.AttributeKey;
 import io.quorate.proto.vertx.NettyChannels;
-import io.quorate.proto.vertx.PoolCloser;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -15,6 +14,7 @@ import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.http.StreamResetException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -32,7 +32,6 @@ public final class ProbedClient implements HttpClient {
 
   private final HttpClient pool;
   private final ChannelGroup channels;
-  private final PoolCloser closer;
   private final long waitMs;
 
   public ProbedClient(Vertx vertx, HttpClientOptions options, int pingIntervalMs) {
@@ -53,7 +52,6 @@ public final class ProbedClient implements HttpClient {
             .withConnectHandler(connection -> ConnectionProbe.start(connection, pingIntervalMs))
             .build();
     this.channels = NettyChannels.openedBy(pool);
-    this.closer = PoolCloser.of(pool);
   }
 
   @Override
@@ -69,13 +67,12 @@ public final class ProbedClient implements HttpClient {
   private static void dropLateResponse(HttpClientRequest request) {
     request
         .response()
-        .onFailure(
-            failure -> {
-              if (!(failure instanceof StreamResetException
-                  || failure instanceof HttpClosedException)) {
-                request.reset(Http2Error.CANCEL.code());
-              }
-            });
+        .onFailure(failure -> {
+          if (!(failure instanceof StreamResetException
+              || failure instanceof HttpClosedException)) {
+            request.reset(Http2Error.CANCEL.code());
+          }
+        });
   }
 
   private void notOpened(Throwable failure) {
@@ -100,7 +97,7 @@ public final class ProbedClient implements HttpClient {
   }
 
   @Override
-  public Future<Void> shutdown(long timeout, TimeUnit unit) {
-    return closer.shutdown(timeout, unit);
+  public Future<Void> shutdown(Duration timeout) {
+    return pool.shutdown(timeout);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.proto.tls;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ final class TlsContexts implements SslContextFactory {
   private final BooleanSupplier keysSuit;
   private boolean isClient;
   private ClientAuth clientAuth = ClientAuth.NONE;
+  private @Nullable SNIServerName serverName;
+  private String hostVerification = "HTTPS";
+  private Set<String> versions = Set.of();
   private Set<String> ciphers = Set.of();
   private List<String> protocols = List.of();
   private @Nullable KeyManagerFactory keys;
@@ -64,14 +69,22 @@ final class TlsContexts implements SslContextFactory {
   }
 
   @Override
-  public SslContextFactory forClient(boolean forClient) {
-    isClient = forClient;
+  public SslContextFactory forClient(@Nullable SNIServerName name, @Nullable String algorithm) {
+    isClient = true;
+    serverName = name;
+    hostVerification = requireNonNullElse(algorithm, "");
     return this;
   }
 
   @Override
-  public SslContextFactory clientAuth(ClientAuth wanted) {
-    clientAuth = wanted;
+  public SslContextFactory forServer(@Nullable ClientAuth wanted) {
+    clientAuth = requireNonNullElse(wanted, ClientAuth.NONE);
+    return this;
+  }
+
+  @Override
+  public SslContextFactory enabledProtocols(Set<String> enabled) {
+    versions = enabled;
     return this;
   }
 
@@ -82,8 +95,8 @@ final class TlsContexts implements SslContextFactory {
   }
 
   @Override
-  public SslContextFactory applicationProtocols(List<String> offered) {
-    protocols = offered;
+  public SslContextFactory applicationProtocols(@Nullable List<String> offered) {
+    protocols = requireNonNullElse(offered, List.of());
     return this;
   }
 
@@ -147,9 +160,16 @@ final class TlsContexts implements SslContextFactory {
   private SslContextBuilder builder(KeyManagerFactory own) {
     SslContextBuilder builder =
         isClient
-            ? SslContextBuilder.forClient().keyManager(own)
+            ? SslContextBuilder.forClient()
+                .keyManager(own)
+                .endpointIdentificationAlgorithm(hostVerification)
             : SslContextBuilder.forServer(own).clientAuth(clientAuth);
-    return (trust == null ? builder : builder.trustManager(trust)).ciphers(ciphers);
+    if (serverName != null) {
+      builder.serverName(serverName);
+    }
+    return (trust == null ? builder : builder.trustManager(trust))
+        .protocols(versions)
+        .ciphers(ciphers);
   }
 
   private @Nullable ApplicationProtocolConfig alpn(

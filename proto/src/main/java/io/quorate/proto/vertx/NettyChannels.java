@@ -8,9 +8,12 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.impl.tcp.TcpHttpClientTransport;
+import io.vertx.core.internal.CloseableResource;
 import io.vertx.core.internal.http.HttpClientInternal;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.lang.reflect.Field;
+import io.vertx.core.net.impl.tcp.NetClientImpl;
+import io.vertx.core.net.impl.tcp.NetServerImpl;
 import org.jspecify.annotations.Nullable;
 
 /** The channels and handlers of Netty below the connections, servers and clients of Vert.x. */
@@ -43,23 +46,18 @@ public final class NettyChannels {
    * its TLS handshake, or else after its first request head.
    */
   public static Channel listening(HttpServer server) {
-    Object bound = field(field(field(server, "tcpServer"), "actualServer"), "bindFuture");
-    return (Channel) ((Future<?>) bound).result();
+    Object http =
+        PrivateField.read("io.vertx.core.http.impl.CleanableHttpServer", "server", server);
+    Object tcp = PrivateField.read("io.vertx.core.http.impl.tcp.TcpHttpServer", "tcpServer", http);
+    String net = NetServerImpl.class.getName();
+    Object shared = ((CloseableResource<?>) PrivateField.read(net, "resource", tcp)).get();
+    return (Channel)
+        ((Future<?>) PrivateField.read(net + "$TcpServer", "bindFuture", shared)).result();
   }
 
   /** A live view of a client's channels. Vert.x reports a connection only after its handshake. */
   public static ChannelGroup openedBy(HttpClient client) {
-    return (ChannelGroup) field(((HttpClientInternal) client).netClient(), "channelGroup");
-  }
-
-  private static Object field(Object owner, String name) {
-    try {
-      Field field = owner.getClass().getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError(
-          "this version of Vert.x has no field " + name + " in " + owner.getClass().getName(), e);
-    }
+    var transport = (TcpHttpClientTransport) ((HttpClientInternal) client).tcpTransport();
+    return ((NetClientImpl) transport.client()).channelGroup;
   }
 }

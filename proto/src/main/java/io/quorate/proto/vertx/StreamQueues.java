@@ -1,8 +1,8 @@
 package io.quorate.proto.vertx;
 
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.impl.Http2ServerRequest;
-import java.lang.reflect.Field;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.impl.HttpServerRequestImpl;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -11,10 +11,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * is empty, which is more than the rest of an idle stream.
  */
 public final class StreamQueues {
-  private static final Field STREAM = field("http.impl.Http2ServerRequest", "stream");
-  private static final Field OUTBOUND = field("http.impl.VertxHttp2Stream", "outboundQueue");
-  private static final Field PASSING = field("internal.concurrent.OutboundMessageQueue", "mqp");
-  private static final Field QUEUE = field("streams.impl.MessagePassingQueue", "queue");
+  private static final PrivateField STREAM =
+      new PrivateField("io.vertx.core.http.impl.HttpServerRequestImpl", "stream");
+  private static final PrivateField OUTBOUND =
+      new PrivateField("io.vertx.core.http.impl.http2.DefaultHttp2Stream", "outboundQueue");
+  private static final PrivateField PASSING =
+      new PrivateField("io.vertx.core.internal.concurrent.OutboundMessageQueue", "mqp");
+  private static final PrivateField QUEUE =
+      new PrivateField("io.vertx.core.streams.impl.MessagePassingQueue", "queue");
 
   private StreamQueues() {}
 
@@ -23,26 +27,12 @@ public final class StreamQueues {
    * another thread can write the response. Ignores HTTP/1 requests.
    */
   public static void shrink(HttpServerRequest request) {
-    if (!(request instanceof Http2ServerRequest)) {
+    if (!(request instanceof HttpServerRequestImpl) || request.version() != HttpVersion.HTTP_2) {
       return;
     }
-    try {
-      Object passing = PASSING.get(OUTBOUND.get(STREAM.get(request)));
-      if (((Queue<?>) QUEUE.get(passing)).isEmpty()) {
-        QUEUE.set(passing, new ConcurrentLinkedQueue<>());
-      }
-    } catch (IllegalAccessException e) {
-      throw new LinkageError("the write queue of a stream can't be replaced", e);
-    }
-  }
-
-  private static Field field(String type, String name) {
-    try {
-      Field field = Class.forName("io.vertx.core." + type).getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Vert.x has no field " + name + " in " + type, e);
+    Object passing = PASSING.of(OUTBOUND.of(STREAM.of(request)));
+    if (((Queue<?>) QUEUE.of(passing)).isEmpty()) {
+      QUEUE.set(passing, new ConcurrentLinkedQueue<>());
     }
   }
 }

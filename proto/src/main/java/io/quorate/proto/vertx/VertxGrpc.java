@@ -3,12 +3,13 @@ package io.quorate.proto.vertx;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.StreamResetException;
-import io.vertx.core.http.impl.Http2ServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.impl.HttpServerRequestImpl;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.impl.GrpcClientImpl;
 import io.vertx.grpc.common.GrpcError;
+import io.vertx.grpc.common.GrpcReadStream;
 import io.vertx.grpc.common.impl.Utils;
 
 /** What the public interfaces of Vert.x gRPC lack. */
@@ -27,21 +28,35 @@ public final class VertxGrpc {
   }
 
   /**
+   * Resets the stream of a call that this server serves. Vert.x's own cancellation sends a status,
+   * which waits behind the messages that a stalled caller has not read.
+   */
+  public static void reset(GrpcReadStream<?> call) {
+    Object stream =
+        PrivateField.read("io.vertx.grpc.server.impl.GrpcServerRequestImpl", "inbound", call);
+    var response =
+        (HttpServerResponse)
+            PrivateField.read(
+                "io.vertx.grpc.server.impl.HttpGrpcOutboundStream", "httpResponse", stream);
+    if (!response.closed()) {
+      var unused = response.reset(GrpcError.CANCELLED.http2ResetCode);
+    }
+  }
+
+  /**
    * Cancels a call when its connection closes, as if the caller had reset it. Vert.x does not
    * notify a call whose request is complete, and then throws a NullPointerException at its
    * response.
    */
   public static void cancelOnDisconnect(HttpServerRequest request) {
-    if (request instanceof Http2ServerRequest stream) {
+    if (request instanceof HttpServerRequestImpl stream) {
       request
           .response()
-          .closeHandler(
-              closed -> {
-                if (!stream.response().ended()) {
-                  stream.handleException(
-                      new StreamResetException(GrpcError.CANCELLED.http2ResetCode));
-                }
-              });
+          .closeHandler(closed -> {
+            if (!stream.response().ended()) {
+              stream.handleReset(GrpcError.CANCELLED.http2ResetCode);
+            }
+          });
     }
   }
 }

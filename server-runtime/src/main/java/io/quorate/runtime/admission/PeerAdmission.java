@@ -10,9 +10,9 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +100,8 @@ public final class PeerAdmission {
       }
 
       @Override
-      public Future<Void> shutdown(long timeout, TimeUnit unit) {
-        return client.shutdown(timeout, unit);
+      public Future<Void> shutdown(Duration timeout) {
+        return client.shutdown(timeout);
       }
     };
   }
@@ -158,13 +158,12 @@ public final class PeerAdmission {
   }
 
   void logRejection(HttpConnection connection, ServerIdentity server, Verdict verdict) {
-    lines.write(
-        skipped ->
-            log.warn(
-                "{} rejected, because {} address={} similar={}",
-                server,
-                verdict.reason(),
-                connection.remoteAddress(),
-                skipped));
+    lines.write(skipped ->
+        log.warn(
+            "{} rejected, because {} address={} similar={}",
+            server,
+            verdict.reason(),
+            connection.remoteAddress(),
+            skipped));
   }
 }

@@ -14,6 +14,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.quorate.proto.vertx.NettyChannels;
 import io.quorate.proto.vertx.StreamQueues;
+import io.quorate.proto.vertx.VertxContexts;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
@@ -201,6 +202,16 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
     return isAnonymous;
   }
 
+  /**
+   * Runs a task once, when a response has ended or its client has left. It takes the response's end
+   * handler, which Vert.x calls only in the first case. Call it from the request's handler.
+   */
+  public void whenOver(HttpServerRequest request, Runnable task) {
+    ResponseEnd end = new ResponseEnd(VertxContexts.of(request), task);
+    request.response().endHandler(end);
+    requests.reportClose(request, end);
+  }
+
   /** Lets an authenticated request send messages for any time. */
   public void allowStreaming(HttpServerRequest request) {
     requests.allowStreaming(request);
@@ -217,7 +228,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   /** Drops what a client has not read of a response, which Vert.x can't once that has ended. */
   public void breakOff(HttpServerRequest request) {
     if (requests instanceof Http2Requests streams) {
-      streams.reset(request.streamId());
+      streams.reset(Math.toIntExact(request.streamId()));
     } else {
       close();
     }

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.vertx.core.http.HttpServerRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of an HTTP/1 connection. It serves one at a time, so it is charged only until one is
@@ -35,6 +36,7 @@ final class Http1Requests extends ChannelInboundHandlerAdapter implements Tracke
 
   private long heldHead;
   private Runnable whenReleased = () -> {};
+  private @Nullable ResponseEnd current;
 
   /** Creates the tracker, before the first request head or directly after it. */
   Http1Requests(AnonymousBudget budget, boolean isAfterHead) {
@@ -95,6 +97,20 @@ final class Http1Requests extends ChannelInboundHandlerAdapter implements Tracke
   public void authenticated(HttpServerRequest request, Runnable task) {
     release();
     whenReleased = task;
+  }
+
+  @Override
+  public void reportClose(HttpServerRequest request, ResponseEnd end) {
+    current = end;
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    // Vert.x first marks the response as closed, so that no route starts to serve it afterwards.
+    context.fireChannelInactive();
+    if (current != null) {
+      current.closed();
+    }
   }
 
   @Override

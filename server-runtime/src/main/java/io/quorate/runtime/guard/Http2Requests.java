@@ -48,6 +48,7 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
     long responseBytes;
     boolean isStreaming;
     Runnable whenReleased = () -> {};
+    @Nullable ResponseEnd end;
 
     Tracked(long sinceMs) {
       this.sinceMs = sinceMs;
@@ -80,7 +81,7 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
 
   /** A request's stream; null if it is closed. */
   private @Nullable Tracked track(HttpServerRequest request) {
-    Http2Stream stream = http2.connection().stream(request.streamId());
+    Http2Stream stream = http2.connection().stream(Math.toIntExact(request.streamId()));
     return stream == null || stream.state() == Http2Stream.State.CLOSED
         ? null
         : streams.computeIfAbsent(stream.id(), first -> new Tracked(budget.nowMs()));
@@ -143,6 +144,17 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
   }
 
   @Override
+  public void reportClose(HttpServerRequest request, ResponseEnd end) {
+    Tracked stream = track(request);
+    if (stream != null) {
+      stream.end = end;
+    } else {
+      // The route may still acquire what the end must release.
+      context.executor().execute(end::closed);
+    }
+  }
+
+  @Override
   public void allowStreaming(HttpServerRequest request) {
     Tracked stream = track(request);
     if (stream != null) {
@@ -156,6 +168,9 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
     if (stream != null) {
       release(stream);
       stream.whenReleased.run();
+      if (stream.end != null) {
+        stream.end.closed();
+      }
     }
   }
 
@@ -174,19 +189,18 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
   @Override
   public boolean expire() {
     List<Integer> overdue = new ArrayList<>();
-    streams.forEach(
-        (id, stream) -> {
-          if (stream.anonymous != null) {
-            // Its client may not be reading the response.
-            long written = stream.anonymous.response().bytesWritten();
-            charge(stream, written - stream.responseBytes);
-            stream.responseBytes = written;
-          }
-          if (budget.isBodyOverdue(stream.sinceMs)
-              && isUnfinished(http2.connection().stream(id), stream)) {
-            overdue.add(id);
-          }
-        });
+    streams.forEach((id, stream) -> {
+      if (stream.anonymous != null) {
+        // Its client may not be reading the response.
+        long written = stream.anonymous.response().bytesWritten();
+        charge(stream, written - stream.responseBytes);
+        stream.responseBytes = written;
+      }
+      if (budget.isBodyOverdue(stream.sinceMs)
+          && isUnfinished(http2.connection().stream(id), stream)) {
+        overdue.add(id);
+      }
+    });
     overdue.forEach(this::reset);
     return upgradeBytes() > 0 && budget.isBodyOverdue(openedMs);
   }
@@ -203,13 +217,12 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
   @Override
   public void evict() {
     Map.copyOf(streams)
-        .forEach(
-            (id, stream) -> {
-              if (stream.anonymous != null) {
-                release(stream);
-                reset(id);
-              }
-            });
+        .forEach((id, stream) -> {
+          if (stream.anonymous != null) {
+            release(stream);
+            reset(id);
+          }
+        });
   }
 
   /** Resets a stream, and frees it without waiting for a client that may not read. */

@@ -16,6 +16,9 @@ interface TrackedRequests {
   /** Releases a request's charge, and sets a task for when its memory is free. */
   default void authenticated(HttpServerRequest request, Runnable whenReleased) {}
 
+  /** Tells the current request's end when its stream or connection closes. */
+  default void reportClose(HttpServerRequest request, ResponseEnd end) {}
+
   /** Lets a request's body take any time. */
   default void allowStreaming(HttpServerRequest request) {}
 

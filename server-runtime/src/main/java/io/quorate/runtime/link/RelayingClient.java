@@ -5,7 +5,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * Sends each request directly, or to the current relay of its node. It chooses before anything is
@@ -31,7 +31,7 @@ public record RelayingClient(HttpClient direct, Relays relays) implements HttpCl
   }
 
   @Override
-  public Future<Void> shutdown(long timeout, TimeUnit unit) {
-    return direct.shutdown(timeout, unit);
+  public Future<Void> shutdown(Duration timeout) {
+    return direct.shutdown(timeout);
   }
 }

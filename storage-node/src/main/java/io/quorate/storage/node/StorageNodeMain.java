@@ -113,7 +113,8 @@ public final class StorageNodeMain {
                 reason -> {
                   LOG.error("{}", reason);
                   stop(node, INVALID_USAGE);
-                });
+                },
+                Thread.ofPlatform().name("refusal")::start);
   }
 
   /**

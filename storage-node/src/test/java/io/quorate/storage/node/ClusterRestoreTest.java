@@ -114,7 +114,8 @@ class ClusterRestoreTest extends BackupCalls {
                 put("ordered", first, Integer.toString(i));
                 put("ordered", second, Integer.toString(i));
               }
-            });
+            },
+            Thread.ofPlatform().daemon()::start);
     try {
       for (int i = 0; i < 3; i++) {
         BackupInfo backup = backUp("ordered");

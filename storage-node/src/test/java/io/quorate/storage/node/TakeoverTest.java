@@ -94,7 +94,9 @@ final class TakeoverTest {
     try (TestCluster next = cluster("new", 1).sharing(old)) {
       next.startAndAwaitReady();
       ClusterOperator rebuilt = new ClusterOperator(next);
-      CompletableFuture<LastWrite> writer = CompletableFuture.supplyAsync(this::writeUntilStopped);
+      CompletableFuture<LastWrite> writer =
+          CompletableFuture.supplyAsync(
+              this::writeUntilStopped, Thread.ofPlatform().daemon()::start);
 
       JobRecord restore =
           rebuilt.run(
@@ -189,11 +191,10 @@ final class TakeoverTest {
     assertThat(firstAnswerToAWrite()).isEqualTo("ok");
     Takeover stale =
         takeover().toBuilder().setKeyId(MasterKeySource.text(retiredKey).keyIds().get(0)).build();
-    assertThatThrownBy(
-            () ->
-                operator.changeOnce(
-                    CatalogChange.newBuilder()
-                        .setTakeover(TakeoverChange.newBuilder().setReport(stale))))
+    assertThatThrownBy(() ->
+            operator.changeOnce(
+                CatalogChange.newBuilder()
+                    .setTakeover(TakeoverChange.newBuilder().setReport(stale))))
         .as("the report of a node that has missed the new key")
         .hasMessageContaining("retired");
 

@@ -394,7 +394,8 @@ class EtcdApiIT {
               () ->
                   IntStream.range(0, 5)
                       .forEach(
-                          i -> assertThat(client.range(prefix("a")).getKvsCount()).isEqualTo(12)));
+                          i -> assertThat(client.range(prefix("a")).getKvsCount()).isEqualTo(12)),
+              Thread.ofPlatform().daemon()::start);
       while (!reads.isDone()) {
         client.call(
             "etcdserverpb.KV/Compact",

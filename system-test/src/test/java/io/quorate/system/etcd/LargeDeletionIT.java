@@ -262,7 +262,9 @@ class LargeDeletionIT {
       ServerProcess leader = etcd.cluster().node(etcd.cluster().admin().group("g1").leader());
       watch(stream);
 
-      var deletion = CompletableFuture.supplyAsync(() -> delete(client, plane()));
+      var deletion =
+          CompletableFuture.supplyAsync(
+              () -> delete(client, plane()), Thread.ofPlatform().daemon()::start);
       stream.next();
       leader.kill();
       try {
@@ -284,7 +286,9 @@ class LargeDeletionIT {
           etcd.cluster().nodeIds().stream().map(etcd.cluster()::node).toList();
       watch(stream);
 
-      var deletion = CompletableFuture.supplyAsync(() -> delete(client, plane()));
+      var deletion =
+          CompletableFuture.supplyAsync(
+              () -> delete(client, plane()), Thread.ofPlatform().daemon()::start);
       stream.next();
       stream.next(); // The second step proves that the gateway has the result of the first.
       nodes.forEach(ServerProcess::killAtOnce);

@@ -179,14 +179,13 @@ final class UnfinishedRequestsIT {
         flood(
             streams,
             connect(port("native"), connections).stream()
-                .<Sender>map(
-                    connection ->
-                        () -> {
-                          connection.open(block);
-                          for (int i = 0; i < frames; i++) {
-                            connection.send(part, false);
-                          }
-                        })
+                .<Sender>map(connection ->
+                    () -> {
+                      connection.open(block);
+                      for (int i = 0; i < frames; i++) {
+                        connection.send(part, false);
+                      }
+                    })
                 .toList());
   }
 
@@ -202,7 +201,8 @@ final class UnfinishedRequestsIT {
           CompletableFuture.runAsync(
               () ->
                   IntStream.range(0, rounds)
-                      .forEach(round -> open.removeIf(UnfinishedRequestsIT::isClosed)));
+                      .forEach(round -> open.removeIf(UnfinishedRequestsIT::isClosed)),
+              Thread.ofPlatform().daemon()::start);
       do {
         requireServed(known);
       } while (!sent.isDone());

@@ -30,7 +30,7 @@ public record JavaProgram(String className, Path classes, String classPath) {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter messages = new StringWriter();
     List<String> options =
-        List.of("-d", directory.toString(), "-cp", classPath, "--release", "17", "-proc:none");
+        List.of("-d", directory.toString(), "-cp", classPath, "--release", "25", "-proc:none");
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       boolean compiles =
           compiler

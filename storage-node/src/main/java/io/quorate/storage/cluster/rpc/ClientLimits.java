@@ -33,7 +33,8 @@ final class ClientLimits {
     }
     if (NettyChannels.isHttp2(connection)) {
       Http2Settings settings =
-          new Http2Settings(connection.settings()).setMaxConcurrentStreams(MAX_CALLS);
+          new Http2Settings((Http2Settings) connection.settings())
+              .setMaxConcurrentStreams(MAX_CALLS);
       connection
           .updateSettings(settings)
           .onFailure(e -> LOG.debug("a client went away at once", e));

@@ -143,7 +143,9 @@ public final class SnapshotArchives {
   public CompletionStage<SnapshotInfo> create(RaftReplica replica) {
     return replica
         .snapshot()
-        .thenApplyAsync(done -> add(replica.groupId(), replica.snapshotDirectory()));
+        .thenApplyAsync(
+            done -> add(replica.groupId(), replica.snapshotDirectory()),
+            Thread.ofPlatform().daemon().name("archive-snapshot")::start);
   }
 
   /** Links one of Raft's snapshots into its group's archive. */

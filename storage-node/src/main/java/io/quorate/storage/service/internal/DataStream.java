@@ -8,6 +8,7 @@ import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
@@ -194,15 +195,14 @@ final class DataStream {
   }
 
   private void end() {
-    writer.whenEmpty(
-        () -> {
-          if (closed.compareAndSet(false, true)) {
-            closeWriter();
-            // Vert.x 5.0 throws a NullPointerException if a stream closes while its trailers are
-            // queued, as they are behind a write to a gateway that has disconnected.
-            writer.lastWrite().onSuccess(written -> request.response().end());
-          }
-        });
+    writer.whenEmpty(() -> {
+      if (closed.compareAndSet(false, true)) {
+        closeWriter();
+        // Vert.x 5.0 throws a NullPointerException if a stream closes while its trailers are
+        // queued, as they are behind a write to a gateway that has disconnected.
+        writer.lastWrite().onSuccess(written -> request.response().end());
+      }
+    });
   }
 
   private void gone() {
@@ -217,6 +217,6 @@ final class DataStream {
     }
     LOG.warn("closed a gateway's stream: {}", reason);
     closeWriter();
-    context.runOnContext(ignored -> request.response().cancel());
+    context.runOnContext(ignored -> VertxGrpc.reset(request));
   }
 }

@@ -169,7 +169,8 @@ final class CutFixture implements CutRounds, AutoCloseable {
     if (nodeId.equals(paused)) {
       return new CompletableFuture<>();
     }
-    return CompletableFuture.runAsync(nodeId.equals("n2") ? beforeConfirm : () -> {})
+    return CompletableFuture.runAsync(
+            nodeId.equals("n2") ? beforeConfirm : () -> {}, Thread.ofPlatform().daemon()::start)
         .thenCompose(done -> participant(nodeId).confirm(request));
   }
 

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.runtime.guard.GuardedConnection;
 import io.quorate.runtime.guard.PortGuard;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.identity.ClusterKey;
@@ -85,7 +86,8 @@ class InboundCallTest {
             vertx.createHttpServer(new HttpServerOptions().setHost("127.0.0.1").setPort(0)),
             connection -> {},
             request -> {
-              request.response().endHandler(closed -> streamClosed.complete(null));
+              GuardedConnection.of(request.connection())
+                  .whenOver(request, () -> streamClosed.complete(null));
               gate.handle(request);
             })
         .await();

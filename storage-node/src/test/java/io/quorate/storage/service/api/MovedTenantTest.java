@@ -70,7 +70,7 @@ class MovedTenantTest extends SingleNodeTest {
   void watchesAndPastRevisionsFollowTheKey() throws Exception {
     CountDownLatch open = new CountDownLatch(1);
     CompletableFuture<List<WatchResponse>> live =
-        CompletableFuture.supplyAsync(() -> watch("", open));
+        CompletableFuture.supplyAsync(() -> watch("", open), Thread.ofPlatform().daemon()::start);
     assertThat(open.await(20, TimeUnit.SECONDS)).isTrue();
     long first = put("a");
     move("g1");
@@ -82,14 +82,13 @@ class MovedTenantTest extends SingleNodeTest {
     assertThat(values(heard)).containsExactly("a", "b", "c");
     assertThat(values(watch(heard.get(0).getResumeToken(), open))).containsExactly("a", "b", "c");
     assertThat(List.of(first, second))
-        .map(
-            revision ->
-                call(
-                        PublicMethods.KV_GET,
-                        GetRequest.newBuilder().setKey(KEY).setRevision(revision).build())
-                    .getKv()
-                    .getValue()
-                    .toStringUtf8())
+        .map(revision ->
+            call(
+                    PublicMethods.KV_GET,
+                    GetRequest.newBuilder().setKey(KEY).setRevision(revision).build())
+                .getKv()
+                .getValue()
+                .toStringUtf8())
         .containsExactly("a", "b");
   }
 }

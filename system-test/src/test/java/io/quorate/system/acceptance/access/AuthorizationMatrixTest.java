@@ -145,15 +145,14 @@ final class AuthorizationMatrixTest {
     List<String> names = new ArrayList<>(bad.keySet());
     Collections.shuffle(names, new Random());
     return TABLE.lines().stream()
-        .map(
-            line -> {
-              Collections.rotate(names, TOKENS_PER_ROUTE); // Each gets its turn.
-              // Where a token is not looked at, a few show it: some of these routes are slow.
-              int count = line.rule() == Rule.PUBLIC ? 3 : TOKENS_PER_ROUTE;
-              Map<String, String> some = new LinkedHashMap<>(bad);
-              some.keySet().retainAll(names.subList(0, count));
-              return DynamicTest.dynamicTest(line.name(), () -> refusesAll(line, some));
-            });
+        .map(line -> {
+          Collections.rotate(names, TOKENS_PER_ROUTE); // Each gets its turn.
+          // Where a token is not looked at, a few show it: some of these routes are slow.
+          int count = line.rule() == Rule.PUBLIC ? 3 : TOKENS_PER_ROUTE;
+          Map<String, String> some = new LinkedHashMap<>(bad);
+          some.keySet().retainAll(names.subList(0, count));
+          return DynamicTest.dynamicTest(line.name(), () -> refusesAll(line, some));
+        });
   }
 
   private static void refusesAll(Line line, Map<String, String> bad) {
@@ -161,13 +160,12 @@ final class AuthorizationMatrixTest {
     Kind refusal = line.rule() == Rule.ROLES ? Kind.UNAUTHENTICATED : withoutToken.kind();
     assertThat(withoutToken.kind()).as("without a token").isEqualTo(refusal);
     List<String> accepted = new ArrayList<>();
-    bad.forEach(
-        (name, token) -> {
-          Verdict verdict = operations.all().get(line.name()).by(token);
-          if (verdict.kind() != refusal) {
-            accepted.add(name + ": " + verdict);
-          }
-        });
+    bad.forEach((name, token) -> {
+      Verdict verdict = operations.all().get(line.name()).by(token);
+      if (verdict.kind() != refusal) {
+        accepted.add(name + ": " + verdict);
+      }
+    });
     assertThat(accepted).isEmpty();
   }
 
@@ -179,7 +177,9 @@ final class AuthorizationMatrixTest {
     Calls calls = cluster.calls();
     List<CompletableFuture<String>> streams =
         Stream.of(calls.gateway(), calls.node())
-            .map(address -> CompletableFuture.supplyAsync(() -> endOfWatch(address, token)))
+            .map(address ->
+                CompletableFuture.supplyAsync(
+                    () -> endOfWatch(address, token), Thread.ofPlatform().daemon()::start))
             .toList();
     TestCluster.eventually(
         5_000,

@@ -43,7 +43,9 @@ final class LiveMapIT {
       WatchRequest request = WatchRequest.prefix(balances.prefix.getBytes(UTF_8)).withAtomic();
       List<WatchEvent> events;
       try (Watch watch = kv.watch(request)) {
-        CompletableFuture<?> others = CompletableFuture.runAsync(() -> balances.transfer(100));
+        CompletableFuture<?> others =
+            CompletableFuture.runAsync(
+                () -> balances.transfer(100), Thread.ofPlatform().daemon()::start);
         for (int i = 0; i < 5; i++) {
           try (Watch late = kv.watch(request);
               LiveMap map = kv.liveMap(balances.prefix)) {
@@ -84,10 +86,9 @@ final class LiveMapIT {
     kv.put(prefix + "a", new byte[1]);
     try (LiveMap map = kv.liveMap(prefix, LiveMapOptions.DEFAULT.withMaxKeys(1))) {
       CompletableFuture<LiveMap.Update> update = new CompletableFuture<>();
-      map.addListener(
-          any -> {
-            throw new IllegalStateException("a broken listener");
-          });
+      map.addListener(any -> {
+        throw new IllegalStateException("a broken listener");
+      });
       map.addListener(update::complete);
       kv.put(prefix + "b", new byte[1]);
       Await.untilTrue(

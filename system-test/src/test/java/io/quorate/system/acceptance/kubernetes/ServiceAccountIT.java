@@ -145,7 +145,8 @@ final class ServiceAccountIT {
           """
           {"metadata": {"name": "public-keys"},
            "roleRef": {"kind": "ClusterRole", "name": "system:service-account-issuer-discovery"},
-           "subjects": [{"kind": "Group", "name": "system:unauthenticated"}]}""");
+           "subjects": [{"kind": "Group", "name": "system:unauthenticated"}]}\
+          """);
       assertThat(Await.value("a sign-in", Await.PATIENCE, client.auth()::whoami).subject())
           .isEqualTo("other:system:serviceaccount:shop:web");
     } finally {
@@ -172,7 +173,9 @@ final class ServiceAccountIT {
       CompletableFuture<Lock> waiter;
       int count = 0;
       try (Lock lock = client.locks().lock("java", TTL)) {
-        waiter = CompletableFuture.supplyAsync(() -> client.locks().lock("java", TTL));
+        waiter =
+            CompletableFuture.supplyAsync(
+                () -> client.locks().lock("java", TTL), Thread.ofPlatform().daemon()::start);
         count = writeUntil(client, count, rotation);
         timely.rotate();
         count = writeUntil(client, count, rotation.plusSeconds(120).plus(TTL));

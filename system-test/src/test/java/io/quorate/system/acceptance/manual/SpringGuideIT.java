@@ -48,7 +48,7 @@ final class SpringGuideIT {
 
   /** The library's own tests cover Spring Cloud under Spring Boot 3. */
   @ParameterizedTest
-  @CsvSource({"4.0.0, 5.0.0", "3.4.5,"})
+  @CsvSource({"4.2.1, 5.1.1", "3.4.13,"})
   void theApplicationPassesItsTestAndFollowsAChange(String boot, String cloud) throws Exception {
     Runbook reader = project(boot, cloud);
     List<BackgroundCommand> started = new ArrayList<>();
@@ -83,7 +83,7 @@ final class SpringGuideIT {
   private static Runbook project(String boot, String cloud) throws Exception {
     Runbook reader = installed.reader();
     for (var saved : ManualPage.read(PAGE).withUrl(installed.cluster().url()).files().entrySet()) {
-      String text = saved.getValue().replace("<version>4.0.0<", "<version>" + boot + "<");
+      String text = saved.getValue().replace("<version>4.2.1<", "<version>" + boot + "<");
       Path file = reader.directory().resolve(saved.getKey());
       Files.createDirectories(file.getParent());
       Files.writeString(

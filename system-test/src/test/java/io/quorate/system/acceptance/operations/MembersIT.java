@@ -49,7 +49,8 @@ final class MembersIT {
             .orElseThrow();
     String killed = group.leader();
     AtomicBoolean ended = new AtomicBoolean();
-    CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(() -> write(ended));
+    CompletableFuture<Integer> writes =
+        CompletableFuture.supplyAsync(() -> write(ended), Thread.ofPlatform().daemon()::start);
 
     cluster.node(killed).kill();
     quorate("cluster", "replace", killed, spare, "--group", "g1", "--yes");

@@ -53,16 +53,16 @@ final class RandomCommandsIT {
       List<CompletableFuture<Void>> operators = new ArrayList<>();
       for (int i = 0; i < OPERATORS; i++) {
         Random random = new Random(SEED + i);
-        operators.add(CompletableFuture.runAsync(() -> operate(random)));
+        operators.add(
+            CompletableFuture.runAsync(() -> operate(random), Thread.ofPlatform().daemon()::start));
       }
       CompletableFuture.allOf(operators.toArray(CompletableFuture<?>[]::new)).join();
       Map<Long, String> states = awaitEnds();
-      plans.forEach(
-          (job, groups) -> {
-            if (states.get(job).equals("ok")) {
-              expected.putAll(groups);
-            }
-          });
+      plans.forEach((job, groups) -> {
+        if (states.get(job).equals("ok")) {
+          expected.putAll(groups);
+        }
+      });
       System.out.printf("%s jobs of %s commands, seed %s%n", states.size(), COMMANDS, SEED);
       assertThat(plans).as("accepted commands").hasSizeGreaterThan(COMMANDS / 20);
       for (String group : GROUPS) {

@@ -148,7 +148,9 @@ final class StagedDeliveryIT {
       throws Exception {
     Files.createFile(cluster.data().resolve("hold"));
     var pushed =
-        CompletableFuture.supplyAsync(() -> push("return 200 " + body + ";", " --wait" + options));
+        CompletableFuture.supplyAsync(
+            () -> push("return 200 " + body + ";", " --wait" + options),
+            Thread.ofPlatform().daemon()::start);
     Await.untilTrue(
         "the first turn", () -> fleet.stream().anyMatch(instance -> instance.hasHad(body)));
     return pushed;

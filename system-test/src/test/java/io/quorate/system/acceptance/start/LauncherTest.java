@@ -81,20 +81,12 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"TrimNativeHeapInterval, true", "AnotherOption, false"})
+  @CsvSource({"'', 30000", "-XX:TrimNativeHeapInterval=0, 0"})
   @EnabledOnOs(OS.LINUX)
-  void theNativeHeapIsTrimmedOnlyIfTheJvmHasThatOption(String option, boolean isTrimmed)
+  void theNativeHeapIsTrimmedUnlessTheUserDecides(String options, String interval)
       throws Exception {
-    installFakeJava("storage-node", 17, "echo \" uint " + option + " = 0 $*\"");
-    Map<String, String> environment =
-        Map.of("JAVA_HOME", lib.toString(), "QUORATE_LIB", lib.toString());
-    List<String> command = Distribution.find().command("node", "--config", "unused.yaml");
-
-    String arguments = Command.run(command, environment, Await.PATIENCE).orFail().out();
-
-    assertThat(arguments.contains("-XX:TrimNativeHeapInterval="))
-        .as(arguments)
-        .isEqualTo(isTrimmed);
+    assertThat(flags("node", "", Map.of("JAVA_TOOL_OPTIONS", options)))
+        .containsEntry("TrimNativeHeapInterval", interval);
   }
 
   @Test
@@ -162,8 +154,8 @@ final class LauncherTest {
   @ParameterizedTest
   @CsvSource({"node, storage-node", "run, cli"})
   void theCallersVariablesKeepTheirValues(String process, String module) throws Exception {
-    installFakeJava(module, 17, "printf '%s|' \"$root\" \"$log\" \"$server\" \"${newer-unset}\"");
-    String text = "it's \"$HOME\" *\nexport newer=1\n";
+    installFakeJava(module, 25, "printf '%s|' \"$root\" \"$log\" \"$server\" \"${native-unset}\"");
+    String text = "it's \"$HOME\" *\nexport native=1\n";
     Map<String, String> environment =
         Map.of(
             "JAVA_HOME",
@@ -182,25 +174,24 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"21, '', false", "25, '', true", "25, -XX:-UseCompactObjectHeaders, false"})
-  void serversHaveCompactHeadersFromJava25On(int version, String options, boolean isCompact)
+  @CsvSource({"'', true", "-XX:-UseCompactObjectHeaders, false"})
+  void serversHaveCompactHeadersUnlessTheUserDecides(String options, String isCompact)
       throws Exception {
-    installFakeJava("storage-node", version, "echo \"$@\"");
+    assertThat(flags("node", "", Map.of("JAVA_TOOL_OPTIONS", options)))
+        .containsEntry("UseCompactObjectHeaders", isCompact);
+  }
+
+  @Test
+  void anOlderJavaIsRejected() throws Exception {
+    installFakeJava("cli", 21, "echo started");
     Map<String, String> environment =
-        Map.of(
-            "JAVA_HOME",
-            lib.toString(),
-            "QUORATE_LIB",
-            lib.toString(),
-            "JAVA_TOOL_OPTIONS",
-            options);
-    List<String> command = Distribution.find().command("node", "--config", "unused.yaml");
+        Map.of("JAVA_HOME", lib.toString(), "QUORATE_LIB", lib.toString());
 
-    String arguments = Command.run(command, environment, Await.PATIENCE).orFail().out();
+    Command.Ended ended =
+        Command.run(Distribution.find().command("version"), environment, Await.PATIENCE);
 
-    assertThat(arguments.contains("-XX:+UseCompactObjectHeaders"))
-        .as(arguments)
-        .isEqualTo(isCompact);
+    assertThat(ended.exitCode()).isEqualTo(1);
+    assertThat(ended.err()).contains("Java 25 or later is needed");
   }
 
   /** Makes the directory of jars a Java home too, whose JVM is a line of shell. */

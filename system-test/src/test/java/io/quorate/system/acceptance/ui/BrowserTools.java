@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Assumptions;
  * Without them the tests are skipped and say why, unless QUORATE_UI_TESTS=required.
  */
 final class BrowserTools {
-  private static final String DRIVER = "playwright-core@1.58.0";
+  private static final String DRIVER = "playwright-core@1.66.1";
   private static final String DRIVER_SHA_256 =
       "7e49be7e584b2347f4fcb1d0c5ba243a87ced691eaec6a1dc61379ab513d4a4b";
 

@@ -354,7 +354,9 @@ final class SingleSignOnIT {
     assertThat(cli.apply(login).err()).contains("--issuer: corp, partner");
 
     CompletableFuture<Command.Ended> waiting =
-        CompletableFuture.supplyAsync(() -> cli.apply(login + " --issuer partner --tenant shop"));
+        CompletableFuture.supplyAsync(
+            () -> cli.apply(login + " --issuer partner --tenant shop"),
+            Thread.ofPlatform().daemon()::start);
     String url = awaitMatch(opened, "(https.*)\n");
     assertThat(
             screen

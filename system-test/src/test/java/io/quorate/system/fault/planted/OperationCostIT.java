@@ -80,7 +80,7 @@ final class OperationCostIT {
 
   @BeforeAll
   void start() throws Exception {
-    assumeTrue(Runtime.version().feature() == 17, "the costs were recorded with Java 17");
+    assumeTrue(Runtime.version().feature() == 25, "the costs were recorded with Java 25");
     planted = PlantedCluster.start("operation-costs");
     DevCluster cluster = planted.cluster();
     Leaders.everything(cluster, cluster.node("n1"));
@@ -166,11 +166,10 @@ final class OperationCostIT {
       }
       double nanos = (double) (System.nanoTime() - start);
       since(before)
-          .forEach(
-              (server, cost) -> {
-                Cost busy = cost.minus(idlePerNano.get(server).times(nanos));
-                cheapest.merge(load + " " + server, busy.times(1.0 / load.operations), Cost::min);
-              });
+          .forEach((server, cost) -> {
+            Cost busy = cost.minus(idlePerNano.get(server).times(nanos));
+            cheapest.merge(load + " " + server, busy.times(1.0 / load.operations), Cost::min);
+          });
     }
     cheapest.entrySet().forEach(entry -> System.out.println("cost: " + line(entry)));
     return cheapest;
@@ -206,17 +205,16 @@ final class OperationCostIT {
     }
     assertThat(recorded).containsKeys(measured.keySet().toArray(String[]::new));
     List<String> excesses = new ArrayList<>();
-    measured.forEach(
-        (name, cost) -> {
-          Cost above = cost.minus(recorded.get(name));
-          Cost allowed = Load.valueOf(name.split(" ", -1)[0]).allowedAbove(recorded.get(name));
-          if (above.bytes() > allowed.bytes()) {
-            excesses.add(name + " allocates " + Math.round(above.bytes()) + " bytes more");
-          }
-          if (above.systemCalls() > allowed.systemCalls()) {
-            excesses.add(name + " makes " + Math.round(above.systemCalls()) + " system calls more");
-          }
-        });
+    measured.forEach((name, cost) -> {
+      Cost above = cost.minus(recorded.get(name));
+      Cost allowed = Load.valueOf(name.split(" ", -1)[0]).allowedAbove(recorded.get(name));
+      if (above.bytes() > allowed.bytes()) {
+        excesses.add(name + " allocates " + Math.round(above.bytes()) + " bytes more");
+      }
+      if (above.systemCalls() > allowed.systemCalls()) {
+        excesses.add(name + " makes " + Math.round(above.systemCalls()) + " system calls more");
+      }
+    });
     return excesses;
   }
 }

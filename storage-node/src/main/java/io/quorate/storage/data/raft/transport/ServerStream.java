@@ -2,6 +2,7 @@ package io.quorate.storage.data.raft.transport;
 
 import com.google.protobuf.Message;
 import io.quorate.internal.v1.RaftHello;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.quorate.storage.platform.stream.FrameWriter;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
@@ -115,13 +116,6 @@ public final class ServerStream {
     writer.close();
     handler.closed();
     onClosed.accept(this);
-    context.runOnContext(
-        ignored -> {
-          try {
-            request.response().cancel();
-          } catch (IllegalStateException e) {
-            LOG.debug("stream of node {} was over already", peer, e);
-          }
-        });
+    context.runOnContext(ignored -> VertxGrpc.reset(request));
   }
 }

@@ -41,7 +41,8 @@ class S3FilesTest {
     S3Server.setCredentials("");
     try (ServerSocket store =
         sockets(scheme).createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      CompletableFuture<Socket> stalled = CompletableFuture.supplyAsync(() -> stall(store));
+      CompletableFuture<Socket> stalled =
+          CompletableFuture.supplyAsync(() -> stall(store), Thread.ofPlatform().daemon()::start);
       URI endpoint = URI.create(scheme + "://127.0.0.1:" + store.getLocalPort());
       S3Bucket bucket =
           new S3Bucket(

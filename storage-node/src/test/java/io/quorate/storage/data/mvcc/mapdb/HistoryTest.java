@@ -140,7 +140,9 @@ final class HistoryTest {
       long size = store.sizeBytes();
       compact(new Mutator(store), BUSY, last);
 
-      CompletableFuture<Void> merge = CompletableFuture.runAsync(store.reclaim().orElseThrow());
+      CompletableFuture<Void> merge =
+          CompletableFuture.runAsync(
+              store.reclaim().orElseThrow(), Thread.ofPlatform().daemon()::start);
       do {
         assertThat(changes(store, quiet, 0, 10_000).stream().skip(1).toList())
             .isEqualTo(before.subList(1, before.size()));

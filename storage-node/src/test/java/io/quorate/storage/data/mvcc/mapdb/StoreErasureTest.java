@@ -164,7 +164,8 @@ final class StoreErasureTest {
     Mutator compact = new Mutator(store);
     compact.compactTo(50).publish();
     DirectWriter writer = new DirectWriter(store);
-    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(store, writer));
+    CompletableFuture<Void> writes =
+        CompletableFuture.runAsync(() -> write(store, writer), Thread.ofPlatform().daemon()::start);
     do {
       assertThat(store.erase(100, writer)).isTrue();
     } while (!writes.isDone());
@@ -184,12 +185,11 @@ final class StoreErasureTest {
     Mutator write = new Mutator(target);
     for (int i = 0; i < 3_000; i++) {
       int number = i;
-      writer.betweenWrites(
-          () -> {
-            write.next();
-            write.put("key" + number % 200, "value" + number).delete("key" + (number + 50) % 200);
-            write.compactTo(50 + number / 100).publish();
-          });
+      writer.betweenWrites(() -> {
+        write.next();
+        write.put("key" + number % 200, "value" + number).delete("key" + (number + 50) % 200);
+        write.compactTo(50 + number / 100).publish();
+      });
     }
   }
 }

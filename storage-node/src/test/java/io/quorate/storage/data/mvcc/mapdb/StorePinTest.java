@@ -29,16 +29,16 @@ final class StorePinTest {
                   }
                   write.publish();
                 }
-              });
+              },
+              Thread.ofPlatform().daemon()::start);
       try {
         do {
           try (MvccStore.PinnedView view = store.pin()) {
             long[] newest = {0};
-            view.forEach(
-                (key, versions) -> {
-                  newest[0] = versions.get(0).modRevision();
-                  return false;
-                });
+            view.forEach((key, versions) -> {
+              newest[0] = versions.get(0).modRevision();
+              return false;
+            });
             assertThat(newest[0]).isEqualTo(view.position().revision());
           }
         } while (!writes.isDone());

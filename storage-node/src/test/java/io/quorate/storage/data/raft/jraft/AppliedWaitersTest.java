@@ -88,10 +88,9 @@ class AppliedWaitersTest {
   @Test
   void aNodeThatIsNotActiveKeepsARoundWaiting() {
     AppliedWaiters stopping =
-        waiters(
-            () -> {
-              throw new IllegalStateException("not active");
-            });
+        waiters(() -> {
+          throw new IllegalStateException("not active");
+        });
     stopping.await(5, round("a"));
     timer.remove().run();
     assertThat(ends).isEmpty();
@@ -150,7 +149,8 @@ class AppliedWaitersTest {
                 meet(start);
                 racing.await(i + 1, seeing(applied, rounds.get(i)));
               }
-            });
+            },
+            Thread.ofPlatform().daemon()::start);
     for (int i = 0; i < runs; i++) {
       meet(start);
       applied.set(i + 1);

@@ -80,17 +80,16 @@ class ClusterTest {
             FAST.batchBytes());
     try (TestCluster cluster = new TestCluster(directory, 2, ONE, options)) {
       Set<Object> timers = new HashSet<>();
-      Await.until(
-          () -> {
-            NodeImpl node =
-                (NodeImpl) NodeManager.getInstance().get(G, PeerIds.of(cluster.leader(G).id));
-            PrivateField.REPLICATORS.of(node).listReplicators().stream()
-                .map(id -> PrivateField.HEARTBEAT_TIMER.of((Replicator) id.getData()))
-                .filter(io.netty.util.concurrent.Future.class::isInstance)
-                .forEach(timers::add);
-            // More than it takes until the group counts as idle.
-            return timers.size() >= 20;
-          });
+      Await.until(() -> {
+        NodeImpl node =
+            (NodeImpl) NodeManager.getInstance().get(G, PeerIds.of(cluster.leader(G).id));
+        PrivateField.REPLICATORS.of(node).listReplicators().stream()
+            .map(id -> PrivateField.HEARTBEAT_TIMER.of((Replicator) id.getData()))
+            .filter(io.netty.util.concurrent.Future.class::isInstance)
+            .forEach(timers::add);
+        // More than it takes until the group counts as idle.
+        return timers.size() >= 20;
+      });
     }
   }
 
@@ -200,16 +199,17 @@ class ClusterTest {
       CompletableFuture<Void> resumed = new CompletableFuture<>();
       old.machines
           .get(G)
-          .beforeEntry(
-              entry -> {
-                stalled.complete(null);
-                resumed.join();
-              });
+          .beforeEntry(entry -> {
+            stalled.complete(null);
+            resumed.join();
+          });
       CompletableFuture<Long> write;
       try {
         var unused = TestCluster.propose(old.replicas.get(G), "stall");
         stalled.get(5, TimeUnit.SECONDS);
-        write = CompletableFuture.supplyAsync(() -> cluster.write(G, "b"));
+        write =
+            CompletableFuture.supplyAsync(
+                () -> cluster.write(G, "b"), Thread.ofPlatform().daemon()::start);
         Await.until(() -> next.machines.get(G).entries().contains("b"));
         var unusedTransfer = old.replicas.get(G).transferLeadership(next.id);
         Await.until(write::isDone);
@@ -229,10 +229,9 @@ class ClusterTest {
       TestNode leader = cluster.leader(G);
       String target = cluster.follower(G).id;
       RaftReplica replica = leader.replicas.get(G);
-      Await.until(
-          () ->
-              replica.status().members().stream()
-                  .allMatch(m -> m.alive() && m.matchIndex() == replica.status().logLastIndex()));
+      Await.until(() ->
+          replica.status().members().stream()
+              .allMatch(m -> m.alive() && m.matchIndex() == replica.status().logLastIndex()));
       assertThat(replica.transferLeadership(target).toCompletableFuture().get(5, TimeUnit.SECONDS))
           .isEqualTo(target);
       assertThat(cluster.leader(G).id).isEqualTo(target);
@@ -325,20 +324,18 @@ class ClusterTest {
       CompletableFuture<RaftReplica> opened = new CompletableFuture<>();
       CompletableFuture<Void> closed = new CompletableFuture<>();
       AtomicReference<CompletableFuture<Void>> snapshot = new AtomicReference<>();
-      machine.beforeEntry(
-          entry -> {
-            if (entry.equals("e10")) {
-              // Retried until the stop: JRaft counts no entry as applied yet.
-              snapshot.set(opened.join().snapshot().toCompletableFuture());
-              closed.completeAsync(
-                  () -> {
-                    opened.join().close();
-                    return null;
-                  });
-              Await.until(() -> rejection(opened.join()) == Rejection.SHUTTING_DOWN);
-              Await.until(() -> snapshot.get().isDone());
-            }
+      machine.beforeEntry(entry -> {
+        if (entry.equals("e10")) {
+          // Retried until the stop: JRaft counts no entry as applied yet.
+          snapshot.set(opened.join().snapshot().toCompletableFuture());
+          closed.completeAsync(() -> {
+            opened.join().close();
+            return null;
           });
+          Await.until(() -> rejection(opened.join()) == Rejection.SHUTTING_DOWN);
+          Await.until(() -> snapshot.get().isDone());
+        }
+      });
       opened.complete(node.open(G, machine));
       closed.get(30, TimeUnit.SECONDS);
       assertThat(machine.entries()).isEqualTo(written.subList(0, 11));
@@ -366,11 +363,10 @@ class ClusterTest {
       CompletableFuture<Void> applying = new CompletableFuture<>();
       CompletableFuture<Void> resume = new CompletableFuture<>();
       ToyMachine machine = new ToyMachine();
-      machine.beforeEntry(
-          entry -> {
-            applying.complete(null);
-            resume.join();
-          });
+      machine.beforeEntry(entry -> {
+        applying.complete(null);
+        resume.join();
+      });
       RaftReplica replica = node.open(G, machine);
       Thread first = new Thread(replica::close);
       Thread second = new Thread(replica::close);
@@ -441,25 +437,23 @@ class ClusterTest {
       }
       // Elections are quick here, so a busy machine may change the leader between two looks.
       AtomicReference<RaftReplica.Status> caughtUp = new AtomicReference<>();
-      Await.until(
-          () -> {
-            RaftReplica.Status seen = cluster.leader(G).replicas.get(G).status();
-            caughtUp.set(seen);
-            // A write's answer comes before JRaft counts its entry as applied.
-            return seen.role().equals("leader")
-                && seen.appliedIndex() >= 11
-                && seen.committedIndex() == seen.logLastIndex()
-                && seen.members().stream()
-                    .allMatch(m -> m.alive() && m.matchIndex() >= seen.appliedIndex());
-          });
+      Await.until(() -> {
+        RaftReplica.Status seen = cluster.leader(G).replicas.get(G).status();
+        caughtUp.set(seen);
+        // A write's answer comes before JRaft counts its entry as applied.
+        return seen.role().equals("leader")
+            && seen.appliedIndex() >= 11
+            && seen.committedIndex() == seen.logLastIndex()
+            && seen.members().stream()
+                .allMatch(m -> m.alive() && m.matchIndex() >= seen.appliedIndex());
+      });
       RaftReplica.Status status = caughtUp.get();
       assertThat(status.members()).hasSize(3).noneMatch(Member::learner);
       AtomicReference<RaftReplica.Status> following = new AtomicReference<>();
-      Await.until(
-          () -> {
-            following.set(cluster.follower(G).replicas.get(G).status());
-            return following.get().role().equals("follower");
-          });
+      Await.until(() -> {
+        following.set(cluster.follower(G).replicas.get(G).status());
+        return following.get().role().equals("follower");
+      });
       RaftReplica.Status follower = following.get();
       assertThat(follower.members()).hasSize(3);
     }
@@ -472,9 +466,8 @@ class ClusterTest {
       TestNode leader = cluster.leader(G);
       leader.machines.get(G).disk =
           CompletableFuture.failedFuture(new IOException("no space left"));
-      assertThatThrownBy(
-              () ->
-                  leader.replicas.get(G).snapshot().toCompletableFuture().get(10, TimeUnit.SECONDS))
+      assertThatThrownBy(() ->
+              leader.replicas.get(G).snapshot().toCompletableFuture().get(10, TimeUnit.SECONDS))
           .hasMessageContaining("no space left");
       cluster.write(G, "b");
       assertThat(cluster.leader(G)).isEqualTo(leader);
@@ -497,12 +490,11 @@ class ClusterTest {
       cluster.write(G, "b".repeat(60_000));
       replica.tick();
       disk.complete(null);
-      Await.until(
-          () -> {
-            replica.tick();
-            RaftReplica.Status status = replica.status();
-            return status.snapshotIndex() == status.appliedIndex();
-          });
+      Await.until(() -> {
+        replica.tick();
+        RaftReplica.Status status = replica.status();
+        return status.snapshotIndex() == status.appliedIndex();
+      });
     }
   }
 
@@ -517,11 +509,10 @@ class ClusterTest {
       JRaftReplica replica = (JRaftReplica) node.replicas.get(G);
       replica.tick();
       cluster.write(G, "b".repeat(6_000));
-      Await.until(
-          () -> {
-            replica.tick();
-            return replica.status().snapshotIndex() > 0;
-          });
+      Await.until(() -> {
+        replica.tick();
+        return replica.status().snapshotIndex() > 0;
+      });
     }
   }
 

@@ -98,7 +98,8 @@ class EntryScrubTest {
     assertThat(machine.failure())
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("is damaged");
-    assertThat(CompletableFuture.runAsync(cluster::close)).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(CompletableFuture.runAsync(cluster::close, Thread.ofPlatform().daemon()::start))
+        .succeedsWithin(Duration.ofSeconds(20));
   }
 
   private void damageEntry(TestNode node) throws IOException {

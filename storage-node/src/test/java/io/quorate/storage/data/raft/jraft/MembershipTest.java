@@ -131,7 +131,8 @@ class MembershipTest {
           CompletableFuture.runAsync(
               () ->
                   assertThatCode(() -> change(cluster, voters, Set.of()))
-                      .doesNotThrowAnyException());
+                      .doesNotThrowAnyException(),
+              Thread.ofPlatform().daemon()::start);
       // It stops being a learner, and is then copied to as a voter: within the time of a reply.
       Await.until(() -> members(cluster).stream().noneMatch(m -> m.nodeId().equals(spare.id)));
       CompletableFuture.runAsync(
@@ -174,9 +175,8 @@ class MembershipTest {
       TestNode survivor = cluster.leader(G);
       RaftReplica replica = survivor.replicas.get(G);
       cluster.follower(G).vanish();
-      assertThatThrownBy(
-              () ->
-                  replica.changeMembers(Set.of(survivor.id), Set.of()).toCompletableFuture().join())
+      assertThatThrownBy(() ->
+              replica.changeMembers(Set.of(survivor.id), Set.of()).toCompletableFuture().join())
           .hasCauseInstanceOf(QuorateException.class);
       Await.until(() -> replica.leaderId() == null);
       assertThat(replica.status().members()).hasSize(1);
@@ -247,11 +247,10 @@ class MembershipTest {
 
   /** Repeats the request, as a node does until the group has a leader. */
   private static void recover(RaftReplica survivor) {
-    Await.until(
-        () -> {
-          survivor.becomeOnlyMember();
-          return survivor.isLeader();
-        });
+    Await.until(() -> {
+      survivor.becomeOnlyMember();
+      return survivor.isLeader();
+    });
   }
 
   private static TestNode startLearner(TestCluster cluster) throws Exception {

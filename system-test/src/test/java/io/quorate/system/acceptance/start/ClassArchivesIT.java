@@ -1,7 +1,6 @@
 package io.quorate.system.acceptance.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
@@ -9,36 +8,29 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From Java 25 on, the launcher uses other flags and another kind of class archive. */
+/** The JVM silently ignores a class archive that does not fit the launcher's flags. */
 @SlowTest
 @Tag(Suite.START)
-final class Java25IT {
-  private static final Path INSTALLED = Path.of("/usr/lib/jvm");
-
+final class ClassArchivesIT {
   @Test
   void theServersAndTheCliStartFromTheirRecordedClasses(@TempDir Path home) throws Exception {
-    Optional<Path> java = findJava25();
-    assumeTrue(java.isPresent(), "there is no Java 25 in " + INSTALLED);
     Distribution build = Distribution.find();
     Map<String, String> environment = new HashMap<>(build.environment());
     String lib = home.resolve("lib").toString();
     Command.run(List.of("cp", "-R", environment.get("QUORATE_LIB"), lib), Map.of(), Await.PATIENCE)
         .orFail();
     environment.put("QUORATE_LIB", lib);
-    environment.put("JAVA_HOME", java.orElseThrow().toString());
 
     String recorder = build.root().resolve("deploy/record-classes").toString();
     Command.run(List.of(recorder, home.toString()), environment, Duration.ofMinutes(8)).orFail();
@@ -51,21 +43,8 @@ final class Java25IT {
       environment.put("QUORATE_" + process + "_OPTS", "-XX:AOTMode=on");
     }
     try (DevCluster cluster =
-        DevCluster.start("java-25", new DevCluster.Options(1, 1, environment, false))) {
+        DevCluster.start("class-archives", new DevCluster.Options(1, 1, environment, false))) {
       assertThat(cluster.admin().dataGroups()).hasSize(1);
-    }
-  }
-
-  private static Optional<Path> findJava25() throws IOException {
-    if (!Files.isDirectory(INSTALLED)) {
-      return Optional.empty();
-    }
-    try (Stream<Path> homes = Files.list(INSTALLED)) {
-      return homes
-          .filter(home -> home.getFileName().toString().contains("-25-"))
-          .filter(home -> Files.isExecutable(home.resolve("bin/java")))
-          .sorted()
-          .findFirst();
     }
   }
 }

@@ -1,0 +1,27 @@
+name: Toolchains
+description: Installs Java, Maven, Python, Node.js and Go.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: '25'
+    - name: Install Maven
+      shell: bash
+      env:
+        VERSION: 3.10.3
+      run: |
+        curl -fsSL "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$VERSION/apache-maven-$VERSION-bin.tar.gz" |
+          tar -xz -C "$RUNNER_TEMP"
+        echo "$RUNNER_TEMP/apache-maven-$VERSION/bin" >>"$GITHUB_PATH"
+    - uses: actions/setup-python@v6
+      with:
+        python-version-file: .python-version
+    - uses: actions/setup-node@v5
+      with:
+        node-version: '26'
+    - uses: actions/setup-go@v6
+      with:
+        go-version: '1.27'
+        cache: false
