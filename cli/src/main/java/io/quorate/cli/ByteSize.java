@@ -9,12 +9,11 @@ public final class ByteSize implements ITypeConverter<Long> {
   @Override
   public Long convert(String text) {
     return ByteCount.parse(text)
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "\""
-                        + text
-                        + "\" is not a size such as 256, 4KiB or 1MiB"
-                        + ByteCount.advice(text)));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "\""
+                    + text
+                    + "\" is not a size such as 256, 4KiB or 1MiB"
+                    + ByteCount.advice(text)));
   }
 }

@@ -12,9 +12,8 @@ public final class TimeSpanArgument implements ITypeConverter<Duration> {
     boolean isSeconds = text.matches("[0-9]+");
     OptionalLong ms = io.quorate.proto.time.TimeSpan.parseMs(isSeconds ? text + "s" : text);
     return Duration.ofMillis(
-        ms.orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "\"" + text + "\" is not a duration such as 10s, 500ms or 5m")));
+        ms.orElseThrow(() ->
+            new TypeConversionException(
+                "\"" + text + "\" is not a duration such as 10s, 500ms or 5m")));
   }
 }

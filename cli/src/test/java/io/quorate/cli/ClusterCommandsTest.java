@@ -20,7 +20,8 @@ class ClusterCommandsTest {
   private static final String GROUP =
       """
       {"group_id":"g1","state":"healthy","leader":"n1","term":2,"committed_index":9,"applied_index":9,
-       "revision":7,"compact_revision":3,"keys":5,"size_bytes":4096,"log_bytes":1,"members":[]}""";
+       "revision":7,"compact_revision":3,"keys":5,"size_bytes":4096,"log_bytes":1,"members":[]}\
+      """;
   private static final String GROUP_ON_N2 =
       GROUP.replace("[]", "[{\"node_id\":\"n2\",\"role\":\"follower\",\"state\":\"up\"}]");
 
@@ -46,7 +47,8 @@ class ClusterCommandsTest {
         """
         {"cluster_id":"c-1","name":"dev","state":"healthy","version":"0.1.0","epoch":3,"nodes":3,
          "nodes_up":3,"groups":5,"groups_healthy":0,"groups_serving":5,"failures_tolerated":1,
-         "format_level":0,"format_held_back_by":["n3"]}""");
+         "format_level":0,"format_held_back_by":["n3"]}\
+        """);
     assertThat(cli.run("cluster", "info").out())
         .contains("cluster   dev (c-1)")
         .contains("format    level 0, held back by n3")
@@ -75,7 +77,8 @@ class ClusterCommandsTest {
         "GET /admin/v1/nodes",
         """
         {"items":[{"node_id":"n2","address":"h:1","state":"up","version":"1","metrics_address":"","zone":"",
-         "findings":[{"severity":"error","code":"slow_disk","subject":"n2","message":"","remedy":""}]}]}""");
+         "findings":[{"severity":"error","code":"slow_disk","subject":"n2","message":"","remedy":""}]}]}\
+        """);
 
     assertThat(cli.run("cluster", "nodes").out()).contains("n2    up, hung disk");
   }
@@ -88,7 +91,8 @@ class ClusterCommandsTest {
             "[]",
             """
             [],"leader_changes":[{"term":2,"leader":"n1","previous_leader":"n2","cause":"disk",
-             "reason":"the disk of n2 was slow","unplanned":true,"at":"2026-01-01T00:00:00Z"}]"""));
+             "reason":"the disk of n2 was slow","unplanned":true,"at":"2026-01-01T00:00:00Z"}]\
+            """));
 
     assertThat(cli.run("cluster", "leader", "g1", "--history").out())
         .containsPattern("g1 +2 +n1 +disk +the disk of n2 was slow");
@@ -104,7 +108,8 @@ class ClusterCommandsTest {
     String plan =
         """
         {"groups":[{"group_id":"g1","voters":["n1","n4"],"learners":[],"failures_tolerated_before":0,
-         "failures_tolerated":1,"copy_bytes":2048,"warnings":["look out"]}],"job":%s}""";
+         "failures_tolerated":1,"copy_bytes":2048,"warnings":["look out"]}],"job":%s}\
+        """;
     String path = "POST /admin/v1/nodes/n3:drain";
     gateway.staff(path + "?dry_run=true", plan.formatted("null"));
     gateway.staff(path, plan.formatted(job.formatted("running", "")));
@@ -128,7 +133,8 @@ class ClusterCommandsTest {
         """
         {"groups":[{"group_id":"g1","voters":["n1","n4"],"voters_before":["n1","n3"],"learners":[],
          "failures_tolerated_before":0,"failures_tolerated":0,"copy_bytes":0,"warnings":[]}],
-         "plan_id":"p7","job":%s}""";
+         "plan_id":"p7","job":%s}\
+        """;
     String job =
         "{\"job_id\":\"7\",\"kind\":\"node.drain\",\"target\":\"node/n3\",\"state\":\"ok\","
             + "\"subject\":\"admin\",\"started_at\":\"2026-01-01T00:00:00Z\",\"ended_at\":\"2026-01-01T00:00:01Z\"}";
@@ -198,7 +204,8 @@ class ClusterCommandsTest {
         "GET /admin/v1/groups/g1/members",
         """
         {"items":[{"node_id":"n3","role":"follower","state":"up","match_index":7,"next_index":8,"checksum":"00ff",
-          "lag_entries":2,"lag_bytes":2048,"lag_ms":61000,"last_contact_ms":0}]}""");
+          "lag_entries":2,"lag_bytes":2048,"lag_ms":61000,"last_contact_ms":0}]}\
+        """);
     assertThat(cli.run("cluster", "leader", "g1").out()).isEqualTo("n1\n");
     assertThat(cli.run("cluster", "leader").out()).contains("g1     n1         2");
     assertThat(cli.run("cluster", "leader", "g2").code()).isEqualTo(5);
@@ -247,7 +254,8 @@ class ClusterCommandsTest {
     String job =
         """
         {"job_id":"7","kind":"cluster.raise_revisions","target":"cluster","state":"%s",
-         "subject":"admin","started_at":"2026-01-01T00:00:00Z"%s}""";
+         "subject":"admin","started_at":"2026-01-01T00:00:00Z"%s}\
+        """;
     gateway.staff("POST /admin/v1/cluster:raise-revisions", job.formatted("running", ""));
     gateway.staff(
         "GET /admin/v1/jobs/7", job.formatted("ok", ",\"ended_at\":\"2026-01-01T00:00:01Z\""));
@@ -269,7 +277,8 @@ class ClusterCommandsTest {
           "transfer":{"bytes_done":1048576,"bytes_total":4194304,"bytes_per_second":2048,"seconds_left":90}},
          {"job_id":"7","kind":"backup.create","target":"backup/20260101T000000Z-payments-0123abcd",
           "description":"Back up payments","state":"failed","subject":"admin","error":"the store is full",
-          "started_at":"2026-01-01T00:00:00Z","ended_at":"2026-01-01T00:01:05Z"}]}""");
+          "started_at":"2026-01-01T00:00:00Z","ended_at":"2026-01-01T00:01:05Z"}]}\
+        """);
 
     assertThat(cli.run("job", "list").out().lines())
         .containsExactly(
@@ -286,7 +295,8 @@ class ClusterCommandsTest {
         """
         {"job_id":"7","kind":"backup.restore","target":"backup/b","state":"running",
          "subject":"admin","started_at":"2026-01-01T00:00:00Z","progress":"copying","priority":"low",
-         "transfer":{"bytes_done":1048576,"bytes_total":4194304,"bytes_per_second":2048,"seconds_left":90}}""";
+         "transfer":{"bytes_done":1048576,"bytes_total":4194304,"bytes_per_second":2048,"seconds_left":90}}\
+        """;
     gateway.staff("PATCH /admin/v1/jobs/7", job);
     gateway.staff("POST /admin/v1/restores", job);
 
@@ -312,7 +322,8 @@ class ClusterCommandsTest {
     String issuer =
         """
         {"name":"corp","url":"https://login.example.com","audience":"quorate","username_claim":"sub",
-         "grants":[{"claim":"groups","value":"a:b","tenant":"default","roles":["writer","reader"]}]}""";
+         "grants":[{"claim":"groups","value":"a:b","tenant":"default","roles":["writer","reader"]}]}\
+        """;
     gateway.staff("GET /admin/v1/issuers", "{\"items\":[" + issuer + "]}");
     gateway.staff("PUT /admin/v1/issuers/corp", issuer);
     gateway.staff("DELETE /admin/v1/issuers/corp", issuer);
@@ -359,7 +370,8 @@ class ClusterCommandsTest {
     String issuer =
         """
         {"name":"corp","url":"https://a.example.com","audience":"q","username_claim":"sub",
-         "warning":"a.example.com is not among auth.issuer_hosts of this gateway","grants":[%s]}""";
+         "warning":"a.example.com is not among auth.issuer_hosts of this gateway","grants":[%s]}\
+        """;
     String grant =
         "{\"claim\":\"groups\",\"value\":\"ops\",\"tenant\":\"system\",\"roles\":[\"admin\"]}";
     gateway.staff("GET /admin/v1/issuers", "{\"items\":[" + issuer.formatted(grant) + "]}");
@@ -392,12 +404,14 @@ class ClusterCommandsTest {
         "GET /admin/v1/nodes",
         """
         {"items":[{"node_id":"n2","state":"unreachable","address":"127.0.0.1:7102","version":"",
-          "uptime_ms":0,"leaders":0,"replicas":5,"disk_free_bytes":0,"disk_total_bytes":0}]}""");
+          "uptime_ms":0,"leaders":0,"replicas":5,"disk_free_bytes":0,"disk_total_bytes":0}]}\
+        """);
     gateway.staff(
         "GET /admin/v1/groups/g1/members",
         """
         {"items":[{"node_id":"n2","role":"unknown","state":"unreachable","match_index":9,"next_index":10,
-          "committed_index":0,"applied_index":0,"lag_entries":2,"checksum":"0000000000000000"}]}""");
+          "committed_index":0,"applied_index":0,"lag_entries":2,"checksum":"0000000000000000"}]}\
+        """);
     assertThat(cli.run("cluster", "nodes").out().lines().skip(1).findFirst().orElseThrow())
         .matches("n2 +unreachable +127.0.0.1:7102 +- +- +5 +- +- +-");
     assertThat(cli.run("cluster", "members", "g1").out().lines().skip(1).findFirst().orElseThrow())
@@ -529,7 +543,8 @@ class ClusterCommandsTest {
         "POST /admin/v1/backups/b:plan-restore",
         """
         {"kind":"in_place","source":"acme","target":"acme","created_at":"then","keys":5,"size_bytes":9,
-         "replaced_keys":2,"estimated_seconds":1,"prefix":"a/","at":"latest"}""");
+         "replaced_keys":2,"estimated_seconds":1,"prefix":"a/","at":"latest"}\
+        """);
 
     assertThat(
             cli.run(
@@ -790,12 +805,11 @@ class ClusterCommandsTest {
   @Test
   void aRestoreUsesTheTimeThatItHasPrinted() {
     String at = "2026-12-31T14:05:00.123Z";
-    gateway.beforeRequest(
-        request -> {
-          if (request.contains("/restore-range")) {
-            gateway.staff(request, "{\"archive\":true,\"backup_id\":\"b\",\"at\":\"" + at + "\"}");
-          }
-        });
+    gateway.beforeRequest(request -> {
+      if (request.contains("/restore-range")) {
+        gateway.staff(request, "{\"archive\":true,\"backup_id\":\"b\",\"at\":\"" + at + "\"}");
+      }
+    });
     gateway.staff(
         "POST /admin/v1/restores",
         "{\"job_id\":\"7\",\"kind\":\"backup.restore\",\"target\":\"backup/b\",\"state\":\"running\",\"subject\":\"admin\",\"started_at\":\"2027-01-01T00:00:00Z\"}");

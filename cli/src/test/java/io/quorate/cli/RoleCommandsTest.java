@@ -71,16 +71,15 @@ class RoleCommandsTest {
     AtomicInteger puts = new AtomicInteger();
     gateway.staff(
         "GET /admin/v1/roles/billing?tenant=default", "{\"etag\":\"1\"," + ROLE.substring(1));
-    gateway.beforeRequest(
-        request -> {
-          if (request.equals(put)) {
-            gateway.refuseStaff(
-                put,
-                puts.incrementAndGet() == 1
-                    ? ErrorCode.OUTCOME_UNKNOWN
-                    : ErrorCode.PRECONDITION_FAILED);
-          }
-        });
+    gateway.beforeRequest(request -> {
+      if (request.equals(put)) {
+        gateway.refuseStaff(
+            put,
+            puts.incrementAndGet() == 1
+                ? ErrorCode.OUTCOME_UNKNOWN
+                : ErrorCode.PRECONDITION_FAILED);
+      }
+    });
 
     assertThat(run("update", "--add", "--read", "x/")).isEqualTo(ExitCode.TIMEOUT);
     assertThat(puts).as("the update and its check").hasValue(2);

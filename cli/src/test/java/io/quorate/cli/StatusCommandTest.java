@@ -25,7 +25,8 @@ final class StatusCommandTest {
             """
             {"cluster_id":"c-1","name":"dev","state":"healthy","version":"0.7.0","epoch":3,"nodes":0,
              "nodes_up":0,"groups":0,"groups_healthy":0,"groups_serving":0,"failures_tolerated":1,
-             "format_level":0,"format_held_back_by":[]}""")
+             "format_level":0,"format_held_back_by":[]}\
+            """)
         .staff(
             "GET /admin/v1/health",
             "{\"state\":\"healthy\",\"checked_at\":\"2026-01-01T00:00:00Z\",\"findings\":[]}")
@@ -47,7 +48,8 @@ final class StatusCommandTest {
          {"name":"a:1","state":"up"},
          {"name":"b:1","state":"up","version":"1.0.0",
           "connections":{"open":1200,"limit":10000,"room":8800},"watches":{"open":3,"limit":50,"room":47}},
-         {"name":"c:1","state":"silent","version":"1.0.0","silent_ms":7000}]}""");
+         {"name":"c:1","state":"silent","version":"1.0.0","silent_ms":7000}]}\
+        """);
 
     assertThat(cli.run("status").out())
         .containsSubsequence(

@@ -116,9 +116,8 @@ public final class Admin {
     if (value instanceof ObjectNode object) {
       Member.of(member.rawType()).stream()
           .filter(setting -> object.has(setting.name()))
-          .forEach(
-              setting ->
-                  object.set(setting.name(), withNulls(setting, object.get(setting.name()))));
+          .forEach(setting ->
+              object.set(setting.name(), withNulls(setting, object.get(setting.name()))));
     }
     return "".equals(value.textValue()) || (value.isNumber() && value.asLong() == 0)
         ? NullNode.instance

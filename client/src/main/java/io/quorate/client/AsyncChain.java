@@ -19,17 +19,16 @@ abstract class AsyncChain<T> extends CompletableFuture<T> {
   final <S> void follow(CompletableFuture<S> step, Consumer<S> then) {
     pending.set(step);
     var unused =
-        step.whenComplete(
-            (result, error) -> {
-              if (pending.isCancelled()) {
-                return;
-              }
-              if (error == null) {
-                guarded(() -> then.accept(result));
-              } else {
-                fail(unwrapped(error));
-              }
-            });
+        step.whenComplete((result, error) -> {
+          if (pending.isCancelled()) {
+            return;
+          }
+          if (error == null) {
+            guarded(() -> then.accept(result));
+          } else {
+            fail(unwrapped(error));
+          }
+        });
   }
 
   /** Runs a step unless the chain is done. Whatever it throws fails the chain. */

@@ -102,14 +102,11 @@ public final class AsyncLeases {
     String target = ROOT + "?limit=" + PAGE + (token == null ? "" : "&page_token=" + token);
     return transport
         .send(HttpCall.get(target), ResponseDecoder.ofBody(Json::object))
-        .thenCompose(
-            page -> {
-              before.addAll(KvResponses.list(page, "items", KvResponses::lease));
-              String next = page.path("next_page_token").textValue();
-              return next == null
-                  ? CompletableFuture.completedFuture(before)
-                  : listAfter(next, before);
-            });
+        .thenCompose(page -> {
+          before.addAll(KvResponses.list(page, "items", KvResponses::lease));
+          String next = page.path("next_page_token").textValue();
+          return next == null ? CompletableFuture.completedFuture(before) : listAfter(next, before);
+        });
   }
 
   private static String path(long leaseId) {

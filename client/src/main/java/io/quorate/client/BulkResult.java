@@ -61,11 +61,10 @@ public record BulkResult(int written, int skipped, List<Rejection> rejected) {
   /** Corrects the result of a retry: an earlier attempt may have written a rejected record. */
   BulkResult afterUnknown() {
     List<Rejection> corrected = new ArrayList<>(rejected);
-    corrected.replaceAll(
-        rejection ->
-            rejection.error().precedesDeduplication()
-                ? new Rejection(ErrorCode.OUTCOME_UNKNOWN, rejection.records())
-                : rejection);
+    corrected.replaceAll(rejection ->
+        rejection.error().precedesDeduplication()
+            ? new Rejection(ErrorCode.OUTCOME_UNKNOWN, rejection.records())
+            : rejection);
     return new BulkResult(written, skipped, corrected);
   }
 }

@@ -151,9 +151,8 @@ final class Direct {
                   tokens,
                   Duration.ofMillis(ReplicaProbe.TIMEOUT_MS))
               .orTimeout(ReplicaProbe.TIMEOUT_MS, TimeUnit.MILLISECONDS)
-              .whenComplete(
-                  (reply, timeout) ->
-                      choice.probed(address, result(reply), System.nanoTime() - sentNanos));
+              .whenComplete((reply, timeout) ->
+                  choice.probed(address, result(reply), System.nanoTime() - sentNanos));
     }
   }
 

@@ -85,14 +85,13 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
     CompletableFuture<NodeReply<R>> sent =
         direct.nodes().call(address, asked.method(), asked.message(), tokens, remaining());
     var unused =
-        sent.whenComplete(
-            (reply, cancelled) -> {
-              // Otherwise calls with a short timeout would keep going to a silent node.
-              if (cancelled != null && System.nanoTime() - deadlineNanos >= 0) {
-                fails(address, System.nanoTime());
-                direct.rest(address);
-              }
-            });
+        sent.whenComplete((reply, cancelled) -> {
+          // Otherwise calls with a short timeout would keep going to a silent node.
+          if (cancelled != null && System.nanoTime() - deadlineNanos >= 0) {
+            fails(address, System.nanoTime());
+            direct.rest(address);
+          }
+        });
     follow(sent, reply -> judge(address, reply));
   }
 

@@ -94,15 +94,14 @@ public final class Lease implements AutoCloseable {
     var unused =
         leases
             .keepAlive(id, callTimeout(calledNanos))
-            .whenComplete(
-                (ttlMs, error) -> {
-                  if (error == null) {
-                    aliveSinceNanos = calledNanos;
-                    keepAliveLater();
-                  } else {
-                    failed(AsyncChain.unwrapped(error));
-                  }
-                });
+            .whenComplete((ttlMs, error) -> {
+              if (error == null) {
+                aliveSinceNanos = calledNanos;
+                keepAliveLater();
+              } else {
+                failed(AsyncChain.unwrapped(error));
+              }
+            });
   }
 
   private void failed(Throwable error) {

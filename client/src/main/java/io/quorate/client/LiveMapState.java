@@ -56,9 +56,8 @@ final class LiveMapState {
 
   private NavigableMap<String, KeyValue> merged(Map<String, Optional<KeyValue>> changes) {
     NavigableMap<String, KeyValue> copy = new TreeMap<>(base);
-    changes.forEach(
-        (name, change) ->
-            change.ifPresentOrElse(put -> copy.put(name, put), () -> copy.remove(name)));
+    changes.forEach((name, change) ->
+        change.ifPresentOrElse(put -> copy.put(name, put), () -> copy.remove(name)));
     return copy;
   }
 }

@@ -49,10 +49,8 @@ public final class Locks {
    */
   public Lock lock(String name, Duration ttl) {
     return tryLock(name, ttl, QueueCalls.FOREVER)
-        .orElseThrow(
-            () ->
-                ErrorCode.LOCK_HELD.error(
-                    "lock not acquired within the maximum wait of ten years"));
+        .orElseThrow(() ->
+            ErrorCode.LOCK_HELD.error("lock not acquired within the maximum wait of ten years"));
   }
 
   /** Acquires a lock if it is free; does not wait. */

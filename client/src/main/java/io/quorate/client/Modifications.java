@@ -47,13 +47,11 @@ final class Modifications {
   private static @Nullable Author authorIn(HttpHeaders headers) {
     return headers
         .firstValue("Quorate-Modified-By")
-        .map(
-            user ->
-                new Author(
-                    new String(
-                        PercentDecoder.decode(user, 0, user.length()), StandardCharsets.UTF_8),
-                    headers.firstValue("Quorate-Modified-By-Api-Key").orElse(""),
-                    SingleKey.number(headers.firstValue("Quorate-Modified-By-Job").orElse("0"))))
+        .map(user ->
+            new Author(
+                new String(PercentDecoder.decode(user, 0, user.length()), StandardCharsets.UTF_8),
+                headers.firstValue("Quorate-Modified-By-Api-Key").orElse(""),
+                SingleKey.number(headers.firstValue("Quorate-Modified-By-Job").orElse("0"))))
         .orElse(null);
   }
 

@@ -130,12 +130,11 @@ final class NodeCalls {
     Context context = vertx.getOrCreateContext();
     Received<R> received = new Received<>(address, reply);
     var unused =
-        reply.whenComplete(
-            (result, error) -> {
-              if (error != null || result instanceof Lost) {
-                context.runOnContext(ignored -> received.release(request));
-              }
-            });
+        reply.whenComplete((result, error) -> {
+          if (error != null || result instanceof Lost) {
+            context.runOnContext(ignored -> received.release(request));
+          }
+        });
     request.exceptionHandler(received::lost);
     request.send(message).onComplete(received::take, received::lost);
   }

@@ -97,10 +97,8 @@ final class ReadSet {
   /** Starts a transaction that succeeds only if nothing that was read has changed. */
   Operations ifUnchanged() {
     Comparisons comparisons = Transaction.when();
-    gets.forEach(
-        (key, found) ->
-            comparisons.modRevision(
-                key, Relation.EQUAL, found.map(KeyValue::modRevision).orElse(0L)));
+    gets.forEach((key, found) ->
+        comparisons.modRevision(key, Relation.EQUAL, found.map(KeyValue::modRevision).orElse(0L)));
     for (Range range : ranges) {
       comparisons.digest(
           range.keys(), Relation.EQUAL, TransactionResult.Rows.digestOf(range.rows()));

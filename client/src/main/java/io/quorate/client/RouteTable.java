@@ -64,16 +64,15 @@ final class RouteTable {
     var unused =
         gateway
             .send(conditional, ResponseDecoder.of(response -> answered(response, before)))
-            .whenComplete(
-                (now, error) -> {
-                  if (error == null) {
-                    known = now;
-                  } else {
-                    // Keep the cached table, and allow a retry after a short pause.
-                    lookedNanos = System.nanoTime() - MAX_AGE_NANOS + PAUSE_NANOS;
-                  }
-                  looking.set(false);
-                });
+            .whenComplete((now, error) -> {
+              if (error == null) {
+                known = now;
+              } else {
+                // Keep the cached table, and allow a retry after a short pause.
+                lookedNanos = System.nanoTime() - MAX_AGE_NANOS + PAUSE_NANOS;
+              }
+              looking.set(false);
+            });
   }
 
   private static Known answered(HttpResponse<byte[]> response, Known before) {

@@ -29,14 +29,13 @@ final class ScanFeed implements Emitter.Source {
     CompletableFuture<Page> page = kv.page(at.request(), at.rows(), at.pageToken());
     fetching.set(page);
     var unused =
-        page.whenComplete(
-            (fetched, error) -> {
-              if (error != null) {
-                emitter.end(AsyncChain.unwrapped(error));
-              } else {
-                take(fetched);
-              }
-            });
+        page.whenComplete((fetched, error) -> {
+          if (error != null) {
+            emitter.end(AsyncChain.unwrapped(error));
+          } else {
+            take(fetched);
+          }
+        });
   }
 
   private void take(Page page) {

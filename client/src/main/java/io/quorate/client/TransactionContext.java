@@ -85,12 +85,11 @@ public final class TransactionContext {
     ReadSet.Range read = reads.range(keys, limit + deletes);
     Map<byte[], Optional<KeyValue>> rows = new TreeMap<>(Arrays::compareUnsigned);
     read.rows().forEach(row -> rows.put(row.key(), Optional.of(row)));
-    writes.forEach(
-        (key, write) -> {
-          if (read.keys().contains(key)) {
-            rows.put(key, write.record(key));
-          }
-        });
+    writes.forEach((key, write) -> {
+      if (read.keys().contains(key)) {
+        rows.put(key, write.record(key));
+      }
+    });
     return rows.values().stream()
         .flatMap(Optional::stream)
         .limit(limit)
@@ -141,15 +140,14 @@ public final class TransactionContext {
     }
     isOver = true;
     Operations operations = reads.ifUnchanged();
-    writes.forEach(
-        (key, write) -> {
-          byte[] value = write.value();
-          if (value == null) {
-            operations.delete(key);
-          } else {
-            operations.put(key, value, write.lifetime());
-          }
-        });
+    writes.forEach((key, write) -> {
+      byte[] value = write.value();
+      if (value == null) {
+        operations.delete(key);
+      } else {
+        operations.put(key, value, write.lifetime());
+      }
+    });
     return kv.commitUnlessChanged(operations.build());
   }
 

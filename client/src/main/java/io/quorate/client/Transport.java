@@ -180,25 +180,23 @@ record Transport(
     CompletableFuture<HttpResponse<B>> sent =
         http.sendAsync(request(server, call, tokens), handler);
     CompletableFuture<AttemptResult<T>> tried =
-        sent.handle(
-            (response, error) -> {
-              if (error != null || (response.statusCode() >= 502 && response.statusCode() <= 504)) {
-                gateways.failed(server);
-              }
-              return error == null
-                  ? read.apply(response)
-                  : new Failed<>(failure(server, error, call, untrusted));
-            });
+        sent.handle((response, error) -> {
+          if (error != null || (response.statusCode() >= 502 && response.statusCode() <= 504)) {
+            gateways.failed(server);
+          }
+          return error == null
+              ? read.apply(response)
+              : new Failed<>(failure(server, error, call, untrusted));
+        });
     var unused =
-        tried.whenComplete(
-            (result, error) -> {
-              if (tried.isCancelled()) {
-                // A gateway that hangs shows only in the deadline, which cancels the attempt.
-                gateways.failed(server);
-              }
-              // A no-op, unless the attempt was cancelled.
-              sent.cancel(true);
-            });
+        tried.whenComplete((result, error) -> {
+          if (tried.isCancelled()) {
+            // A gateway that hangs shows only in the deadline, which cancels the attempt.
+            gateways.failed(server);
+          }
+          // A no-op, unless the attempt was cancelled.
+          sent.cancel(true);
+        });
     return tried;
   }
 

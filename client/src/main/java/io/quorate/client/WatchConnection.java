@@ -81,9 +81,8 @@ final class WatchConnection implements Flow.Subscriber<List<ByteBuffer>>, AutoCl
   }
 
   private void lost(@Nullable Throwable cause) {
-    chunks.add(
-        () -> {
-          throw ErrorCode.UNAVAILABLE.error("the watch lost its connection to the gateway", cause);
-        });
+    chunks.add(() -> {
+      throw ErrorCode.UNAVAILABLE.error("the watch lost its connection to the gateway", cause);
+    });
   }
 }

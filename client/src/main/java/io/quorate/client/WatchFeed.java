@@ -60,16 +60,15 @@ final class WatchFeed implements Emitter.Source {
     WatchFeed feed = new WatchFeed(transport, request, subscriber);
     var opening = feed.open();
     var unused =
-        opening.whenComplete(
-            (body, error) -> {
-              if (error != null) {
-                Emitter.refuse(subscriber, AsyncChain.unwrapped(error));
-                return;
-              }
-              feed.scheduleIdleCheck();
-              feed.attach(body);
-              feed.emitter.start();
-            });
+        opening.whenComplete((body, error) -> {
+          if (error != null) {
+            Emitter.refuse(subscriber, AsyncChain.unwrapped(error));
+            return;
+          }
+          feed.scheduleIdleCheck();
+          feed.attach(body);
+          feed.emitter.start();
+        });
     return opening;
   }
 
@@ -116,21 +115,20 @@ final class WatchFeed implements Emitter.Source {
     var opening = open();
     reconnect.set(opening);
     var unused =
-        opening.whenComplete(
-            (body, error) -> {
-              if (error == null) {
-                attach(body);
-                if (closed) {
-                  cancel();
-                }
-              } else if (AsyncChain.unwrapped(error) instanceof QuorateException refusal
-                  && refusal.code().isTransient()) {
-                failures.incrementAndGet();
-                reopen();
-              } else {
-                end(AsyncChain.unwrapped(error));
-              }
-            });
+        opening.whenComplete((body, error) -> {
+          if (error == null) {
+            attach(body);
+            if (closed) {
+              cancel();
+            }
+          } else if (AsyncChain.unwrapped(error) instanceof QuorateException refusal
+              && refusal.code().isTransient()) {
+            failures.incrementAndGet();
+            reopen();
+          } else {
+            end(AsyncChain.unwrapped(error));
+          }
+        });
   }
 
   private void end(Throwable why) {

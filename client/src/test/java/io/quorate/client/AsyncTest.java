@@ -96,16 +96,15 @@ class AsyncTest {
       QuorateClient client = server.client().timeout(Duration.ofMillis(200)).build();
       assertThat(RetryTest.failure(() -> client.kv().get("k")).code())
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-      GrowingTimeout.run(
-          timeout -> {
-            QuorateException error =
-                RetryTest.failure(() -> client.withTimeout(timeout).kv().put("k", VALUE));
-            if (GrowingTimeout.expiredBeforeSending(error)) {
-              return false;
-            }
-            assertThat(error.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
-            return true;
-          });
+      GrowingTimeout.run(timeout -> {
+        QuorateException error =
+            RetryTest.failure(() -> client.withTimeout(timeout).kv().put("k", VALUE));
+        if (GrowingTimeout.expiredBeforeSending(error)) {
+          return false;
+        }
+        assertThat(error.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+        return true;
+      });
     }
   }
 
@@ -129,10 +128,9 @@ class AsyncTest {
   private static long waiting() {
     return Thread.getAllStackTraces().entrySet().stream()
         .filter(entry -> entry.getKey() != Thread.currentThread())
-        .filter(
-            entry ->
-                Arrays.stream(entry.getValue())
-                    .anyMatch(frame -> frame.getClassName().startsWith("io.quorate.client.")))
+        .filter(entry ->
+            Arrays.stream(entry.getValue())
+                .anyMatch(frame -> frame.getClassName().startsWith("io.quorate.client.")))
         .filter(entry -> entry.getKey().getState() != Thread.State.RUNNABLE)
         .count();
   }
@@ -144,13 +142,12 @@ class AsyncTest {
       AtomicReference<QuorateException> read = new AtomicReference<>();
       AtomicReference<QuorateException> write = new AtomicReference<>();
       Thread caller =
-          new Thread(
-              () -> {
-                read.set(RetryTest.failure(() -> kv.get("k")));
-                // It is still interrupted, so this does not wait either.
-                write.set(RetryTest.failure(() -> kv.put("k", VALUE)));
-                assertThat(Thread.currentThread().isInterrupted()).isTrue();
-              });
+          new Thread(() -> {
+            read.set(RetryTest.failure(() -> kv.get("k")));
+            // It is still interrupted, so this does not wait either.
+            write.set(RetryTest.failure(() -> kv.put("k", VALUE)));
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+          });
       caller.start();
       Socket connection = server.accepted();
       caller.interrupt();

@@ -18,7 +18,8 @@ class BulkWriteTest {
   private static final String ONE_REJECTED =
       """
       {"written":1,"skipped":0,
-       "rejected":[{"status":507,"code":"key_quota_exceeded","records":[1]}]}""";
+       "rejected":[{"status":507,"code":"key_quota_exceeded","records":[1]}]}\
+      """;
 
   private final BulkWrite two =
       new BulkWrite().put(bytes("a"), bytes("hi")).put(bytes("b"), bytes(""));

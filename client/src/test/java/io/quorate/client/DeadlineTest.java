@@ -64,22 +64,21 @@ final class DeadlineTest {
   @ParameterizedTest
   @CsvSource({"NONE, DEADLINE_EXCEEDED", "REPEATABLE, OUTCOME_UNKNOWN"})
   void aTransportThatNeverCompletesIsCancelled(Effect effect, ErrorCode code) throws Exception {
-    GrowingTimeout.run(
-        timeout -> {
-          AtomicBoolean isSent = new AtomicBoolean();
-          AttemptSender<String> sender =
-              (tokens, deadline) -> {
-                isSent.set(true);
-                return attempt;
-              };
-          QuorateException error = errorOf(call(sender, effect, timeout));
-          if (!isSent.get()) {
-            return false;
-          }
-          assertThat(error.code()).isEqualTo(code);
-          assertThat(attempt).isCancelled();
-          return true;
-        });
+    GrowingTimeout.run(timeout -> {
+      AtomicBoolean isSent = new AtomicBoolean();
+      AttemptSender<String> sender =
+          (tokens, deadline) -> {
+            isSent.set(true);
+            return attempt;
+          };
+      QuorateException error = errorOf(call(sender, effect, timeout));
+      if (!isSent.get()) {
+        return false;
+      }
+      assertThat(error.code()).isEqualTo(code);
+      assertThat(attempt).isCancelled();
+      return true;
+    });
   }
 
   @ParameterizedTest
@@ -135,23 +134,21 @@ final class DeadlineTest {
 
   @Test
   void aStalledDownloadFailsAndReleasesItsConnection() throws Exception {
-    GrowingTimeout.run(
-        timeout -> {
-          try (SilentServer server = new SilentServer(HALF_A_BODY);
-              InputStream content =
-                  server.client().timeout(timeout).build().admin().open(SNAPSHOT)) {
-            assertThat(content.readNBytes(2)).containsExactly('a', 'b');
+    GrowingTimeout.run(timeout -> {
+      try (SilentServer server = new SilentServer(HALF_A_BODY);
+          InputStream content = server.client().timeout(timeout).build().admin().open(SNAPSHOT)) {
+        assertThat(content.readNBytes(2)).containsExactly('a', 'b');
 
-            assertThatThrownBy(content::read).isInstanceOf(HttpTimeoutException.class);
-            SilentServer.awaitEnd(server.accepted());
-            return true;
-          } catch (HttpTimeoutException beforeTheFirstBytes) {
-            return false;
-          } catch (QuorateException beforeTheHeaders) {
-            assertThat(beforeTheHeaders.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-            return false;
-          }
-        });
+        assertThatThrownBy(content::read).isInstanceOf(HttpTimeoutException.class);
+        SilentServer.awaitEnd(server.accepted());
+        return true;
+      } catch (HttpTimeoutException beforeTheFirstBytes) {
+        return false;
+      } catch (QuorateException beforeTheHeaders) {
+        assertThat(beforeTheHeaders.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+        return false;
+      }
+    });
   }
 
   @Test

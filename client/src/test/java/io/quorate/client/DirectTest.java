@@ -114,10 +114,9 @@ class DirectTest {
     Kv kv = openOne();
     gateway.at("/v1/kv/k", "v");
     first.isSilent = true;
-    GrowingTimeout.run(
-        timeout ->
-            !GrowingTimeout.expiredBeforeSending(
-                RetryTest.failure(() -> client.withTimeout(timeout).kv().get(KEY))));
+    GrowingTimeout.run(timeout ->
+        !GrowingTimeout.expiredBeforeSending(
+            RetryTest.failure(() -> client.withTimeout(timeout).kv().get(KEY))));
     first.isSilent = false;
     long answers = client.directAnswers();
 

@@ -40,10 +40,9 @@ class EventReaderTest {
         ByteBuffer piece = ByteBuffer.wrap(bytes, from, Math.min(size, bytes.length - from));
         reader
             .read(List.of(piece))
-            .forEach(
-                event ->
-                    events.add(
-                        event.id() + " " + event.name() + " " + new String(event.data(), UTF_8)));
+            .forEach(event ->
+                events.add(
+                    event.id() + " " + event.name() + " " + new String(event.data(), UTF_8)));
       }
       assertThat(events)
           .as("in pieces of %d bytes", size)

@@ -78,13 +78,12 @@ final class FakeNode implements AutoCloseable {
     BatchResponse.Builder response = BatchResponse.newBuilder();
     request
         .getOperationsList()
-        .forEach(
-            operation ->
-                response.addResults(
-                    BatchResult.newBuilder()
-                        .setPut(
-                            PutResponse.newBuilder()
-                                .setVersion(operation.getPut().getValue().size()))));
+        .forEach(operation ->
+            response.addResults(
+                BatchResult.newBuilder()
+                    .setPut(
+                        PutResponse.newBuilder()
+                            .setVersion(operation.getPut().getValue().size()))));
     return response.build();
   }
 

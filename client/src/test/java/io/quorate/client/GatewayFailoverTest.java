@@ -57,17 +57,16 @@ final class GatewayFailoverTest {
   void aGatewayThatHangsLeavesTimeForTheNext() throws Exception {
     first.serve("/v1/kv", exchange -> {});
     second.at("/v1/kv/a", "v");
-    GrowingTimeout.run(
-        timeout -> {
-          try (QuorateClient hasty =
-              ScriptedServer.patientClient(first.url(), second.url()).timeout(timeout).build()) {
-            assertThat(hasty.kv().get("a")).isPresent();
-            return true;
-          } catch (QuorateException tooSlow) {
-            assertThat(tooSlow.code()).isIn(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.UNAVAILABLE);
-            return false;
-          }
-        });
+    GrowingTimeout.run(timeout -> {
+      try (QuorateClient hasty =
+          ScriptedServer.patientClient(first.url(), second.url()).timeout(timeout).build()) {
+        assertThat(hasty.kv().get("a")).isPresent();
+        return true;
+      } catch (QuorateException tooSlow) {
+        assertThat(tooSlow.code()).isIn(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.UNAVAILABLE);
+        return false;
+      }
+    });
   }
 
   @Test

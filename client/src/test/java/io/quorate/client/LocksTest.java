@@ -148,8 +148,9 @@ class LocksTest {
         .then(
             200,
             """
-        {"items":[{"name":"d","waiting":2,"holder":{"lease":"1","fencing_token":5,"user":"ada",
-        "api_key":"k1","address":"::1","since":"2026-01-31T09:00:00.123Z"}}]}""");
+            {"items":[{"name":"d","waiting":2,"holder":{"lease":"1","fencing_token":5,"user":"ada",
+            "api_key":"k1","address":"::1","since":"2026-01-31T09:00:00.123Z"}}]}\
+            """);
     Instant since = Instant.parse("2026-01-31T09:00:00.123Z");
     assertThat(client().locks().list())
         .containsExactly(

@@ -69,12 +69,14 @@ class RequestsTest {
             200,
             """
             {"items":[{"key":"a","value":"1","mod_revision":7,"create_revision":6,"version":2,"new":[1]}],
-             "next_page_token":"t/1","revisions":{"g1":9}}""")
+             "next_page_token":"t/1","revisions":{"g1":9}}\
+            """)
         .then(
             200,
             """
             {"items":[{"key":{"base64":"/w=="},"value":{"base64":"AAE="},"mod_revision":9}],
-             "revisions":{"g1":9}}""");
+             "revisions":{"g1":9}}\
+            """);
     List<KeyValue> rows =
         kv().scan(ScanRequest.prefix(bytes("ä&")).withPageSize(1)).stream()
             .collect(Collectors.toList());
@@ -120,7 +122,8 @@ class RequestsTest {
             """
             {"results":[{"status":412,"code":"precondition_failed","current_revision":3,"detail":"d"},
              {"status":201,"mod_revision":42},{"status":200,"key":"b","value":"x","mod_revision":5},
-             {"status":204,"revision":43}]}""")
+             {"status":204,"revision":43}]}\
+            """)
         .then(200, "{\"results\":[{\"status\":204}]}");
     List<BatchResult> results = kv().batch(batch);
     assertThat(results).extracting(BatchResult::ok).containsExactly(false, true, true, true);
@@ -154,15 +157,15 @@ class RequestsTest {
         200,
         """
         {"items":[{"group_id":"g1","state":"healthy","leader":"n1","max_lag_entries":3,"later":true,
-          "members":[{"node_id":"n1","role":"leader","match_index":9,"findings":[]}]}]}""");
+          "members":[{"node_id":"n1","role":"leader","match_index":9,"findings":[]}]}]}\
+        """);
     assertThat(server.client().build().admin().groups())
         .singleElement()
-        .satisfies(
-            group -> {
-              assertThat(group.leader()).isEqualTo("n1");
-              assertThat(group.maxLagEntries()).isEqualTo(3);
-              assertThat(group.members().get(0).matchIndex()).isEqualTo(9);
-            });
+        .satisfies(group -> {
+          assertThat(group.leader()).isEqualTo("n1");
+          assertThat(group.maxLagEntries()).isEqualTo(3);
+          assertThat(group.members().get(0).matchIndex()).isEqualTo(9);
+        });
   }
 
   private Kv kv() {

@@ -24,7 +24,8 @@ class RoutesTest {
              'ranges':[{'first_shard':0,'last_shard':1,'group_id':'g1'},
                        {'first_shard':2,'last_shard':2,'group_id':'g2'}],
              'groups':[{'group_id':'g1','replicas':['n1','n2','gone']},{'group_id':'g2','replicas':['gone']}],
-             'nodes':[{'node_id':'n1','address':'a:1'},{'node_id':'n2','address':'b:2'}]}""");
+             'nodes':[{'node_id':'n1','address':'a:1'},{'node_id':'n2','address':'b:2'}]}\
+            """);
     assertThat(routes.epoch()).isEqualTo(7);
     assertThat(routes.isTls()).isTrue();
     assertThat(routes.replicas("g1")).containsExactly("a:1", "b:2");

@@ -22,19 +22,18 @@ final class SilentServer implements AutoCloseable {
 
   SilentServer(String beginning) throws IOException {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                while (true) {
-                  Socket socket = listening.accept();
-                  connections.add(socket);
-                  socket.getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
-                  accepted.add(socket);
-                }
-              } catch (IOException closed) {
-                // The test is over.
-              }
-            });
+        new Thread(() -> {
+          try {
+            while (true) {
+              Socket socket = listening.accept();
+              connections.add(socket);
+              socket.getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
+              accepted.add(socket);
+            }
+          } catch (IOException closed) {
+            // The test is over.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

@@ -105,17 +105,16 @@ class TransactTest {
     server.thenProblem(404, "not_found");
     thenCommit(DELETED, WRITTEN);
     String read =
-        kv.transact(
-            txn -> {
-              assertThat(txn.get("a")).isPresent();
-              assertThat(txn.get("a")).isPresent();
-              assertThat(txn.get("b")).isEmpty();
-              txn.put("b", bytes("first"));
-              txn.put("b", bytes("last"));
-              txn.delete("a");
-              assertThat(txn.get("a")).isEmpty();
-              return txn.get("b").orElseThrow().valueText();
-            });
+        kv.transact(txn -> {
+          assertThat(txn.get("a")).isPresent();
+          assertThat(txn.get("a")).isPresent();
+          assertThat(txn.get("b")).isEmpty();
+          txn.put("b", bytes("first"));
+          txn.put("b", bytes("last"));
+          txn.delete("a");
+          assertThat(txn.get("a")).isEmpty();
+          return txn.get("b").orElseThrow().valueText();
+        });
     assertThat(read).isEqualTo("last");
     assertThat(commits())
         .extracting(Request::body)
@@ -130,16 +129,15 @@ class TransactTest {
     thenRows("q1", "q3");
     thenCommit(DELETED, WRITTEN, WRITTEN);
     List<KeyValue> rows =
-        kv.transact(
-            txn -> {
-              txn.delete("q1");
-              txn.put("q2", bytes("new"));
-              txn.put("r", bytes("outside"));
-              List<KeyValue> all = txn.range("q");
-              assertThat(txn.get("q3")).isPresent();
-              assertThat(txn.get("q4")).isEmpty();
-              return all;
-            });
+        kv.transact(txn -> {
+          txn.delete("q1");
+          txn.put("q2", bytes("new"));
+          txn.put("r", bytes("outside"));
+          List<KeyValue> all = txn.range("q");
+          assertThat(txn.get("q3")).isPresent();
+          assertThat(txn.get("q4")).isEmpty();
+          return all;
+        });
     assertThat(rows).extracting(KeyValue::keyText).containsExactly("q2", "q3");
     assertThat(commits().get(0).body())
         .startsWith(
@@ -151,12 +149,11 @@ class TransactTest {
     thenRows("q1", "q2");
     thenCommit(DELETED, WRITTEN);
     List<KeyValue> rows =
-        kv.transact(
-            txn -> {
-              txn.delete("q1");
-              txn.put("q9", bytes("later"));
-              return txn.range("q", 1);
-            });
+        kv.transact(txn -> {
+          txn.delete("q1");
+          txn.put("q9", bytes("later"));
+          return txn.range("q", 1);
+        });
     assertThat(rows).extracting(KeyValue::keyText).containsExactly("q2");
     assertThat(server.requests().get(0).target()).contains("limit=2&");
     assertThat(commits().get(0).body())

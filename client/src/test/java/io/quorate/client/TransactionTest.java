@@ -48,7 +48,8 @@ class TransactionTest {
             {'key':'b\\'','value':'x'},{'key':'b','op':'!=','value':{'base64':'/w=='}},\
             {'key':'c','version':0},{'key':'c','op':'<','create_revision':1},\
             {'key':'c','op':'<=','mod_revision':2},{'key':'c','op':'>','lease':9223372036854775807},\
-            {'key':'c','op':'>=','version':4}],'success':[],'failure':[]}"""
+            {'key':'c','op':'>=','version':4}],'success':[],'failure':[]}\
+            """
                 .replace('\'', '"'));
   }
 
@@ -66,7 +67,8 @@ class TransactionTest {
             """
             {'compare':[{'start':'a','end':'b','op':'<','count':3},\
             {'key':'n','op':'>=','number':-10},\
-            {'start':'a','end':'b','digest':'fffffffffffffffe'}],'success':[],'failure':[]}"""
+            {'start':'a','end':'b','digest':'fffffffffffffffe'}],'success':[],'failure':[]}\
+            """
                 .replace('\'', '"'));
   }
 
@@ -91,7 +93,8 @@ class TransactionTest {
             {'increment':{'key':'n','by':-9223372036854775808}},\
             {'append':{'key':'log','value':'+'}},{'get':{'key':'a'}}],\
             'failure':[{'get':{'key':'a','keys_only':true}},{'delete':{'key':{'base64':'/w=='}}},\
-            {'delete_range':{'prefix':'tmp/'}},{'delete_range':{'start':'a','end':''}}]}"""
+            {'delete_range':{'prefix':'tmp/'}},{'delete_range':{'start':'a','end':''}}]}\
+            """
                 .replace('\'', '"'));
   }
 
@@ -224,14 +227,13 @@ class TransactionTest {
 
   private static void assertRefused(Attempt attempt, ErrorCode code, String message) {
     assertThat(
-            RetryTest.failure(
-                () -> {
-                  try {
-                    attempt.run();
-                  } catch (MalformedJsonException e) {
-                    throw new AssertionError(e);
-                  }
-                }))
+            RetryTest.failure(() -> {
+              try {
+                attempt.run();
+              } catch (MalformedJsonException e) {
+                throw new AssertionError(e);
+              }
+            }))
         .hasMessageContaining(message)
         .extracting("code")
         .isEqualTo(code);

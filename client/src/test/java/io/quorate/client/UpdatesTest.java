@@ -88,7 +88,8 @@ class UpdatesTest {
          {'append':{'mod_revision':9,'create_revision':9,'version':2,'new':[]},'took_ms':{'get':null}},
          {'increment':{'value':-7,'mod_revision':9,'create_revision':4,'version':3}},
          {'delete':{'deleted':1}},{'delete_range':{'deleted':0}}],
-         'revision':9,'succeeded':true}""");
+         'revision':9,'succeeded':true}\
+        """);
     TransactionResult result = kv().commit(transaction);
     assertThat(result.revision()).isEqualTo(9);
     assertThat(result.results()).hasSize(7);

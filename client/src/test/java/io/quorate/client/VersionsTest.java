@@ -77,10 +77,10 @@ class VersionsTest {
         200,
         json(
             """
-        {'items':[{'type':'delete','revision':9,'modified_at':'AT','modified_by':{'expiry':true}},
-         {'type':'put','revision':7,'kept':true,'modified_at':'AT','modified_by':{'user':'ada','job':12},
-          'record':{'key':'k','value':'v','modified_at':'AT'}}]}
-        """));
+            {'items':[{'type':'delete','revision':9,'modified_at':'AT','modified_by':{'expiry':true}},
+             {'type':'put','revision':7,'kept':true,'modified_at':'AT','modified_by':{'user':'ada','job':12},
+              'record':{'key':'k','value':'v','modified_at':'AT'}}]}
+            """));
 
     List<Browse.HistoryEntry> history = client.browse().history(KEY).toList();
 

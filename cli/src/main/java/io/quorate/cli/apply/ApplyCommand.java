@@ -67,13 +67,12 @@ public final class ApplyCommand extends ResultCommand {
     Report report = new Report(dryRun.isRequested() || reportsDrift, steps);
     String plan =
         steps.stream()
-            .map(
-                step ->
-                    step.action()
-                        + " "
-                        + step.target()
-                        + "\n"
-                        + String.join("\n", step.differences()).indent(2))
+            .map(step ->
+                step.action()
+                    + " "
+                    + step.target()
+                    + "\n"
+                    + String.join("\n", step.differences()).indent(2))
             .collect(Collectors.joining());
     String changes = Units.count(steps.size(), "change");
     if (steps.isEmpty()) {

@@ -84,11 +84,10 @@ final class ApplyPlanner {
 
   boolean createsUsers() {
     return tenants.values().stream()
-        .anyMatch(
-            change ->
-                !Definitions.users(change.before())
-                    .keySet()
-                    .containsAll(Definitions.users(change.after()).keySet()));
+        .anyMatch(change ->
+            !Definitions.users(change.before())
+                .keySet()
+                .containsAll(Definitions.users(change.after()).keySet()));
   }
 
   /** A sentence about the users that the plan deletes, with a space after it; else empty. */

@@ -74,29 +74,21 @@ final class DefinitionFiles {
     List<Path> visible;
     try (Stream<Path> all = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
       visible =
-          all.filter(
-                  file ->
-                      !("/" + directory.relativize(file)).contains("/.")
-                          && !Files.isDirectory(file))
+          all.filter(file ->
+                  !("/" + directory.relativize(file)).contains("/.") && !Files.isDirectory(file))
               .sorted()
               .toList();
     }
     visible.stream()
         .filter(file -> file.toString().matches("(?i).*\\.json"))
-        .filter(
-            file ->
-                arguments.stream()
-                    .noneMatch(
-                        named ->
-                            named
-                                .toAbsolutePath()
-                                .normalize()
-                                .equals(file.toAbsolutePath().normalize())))
-        .forEach(
-            file ->
-                warnings.add(
-                    file
-                        + " is skipped, so --prune removes what only it defines; name it with -f, or rename it to .yaml"));
+        .filter(file ->
+            arguments.stream()
+                .noneMatch(named ->
+                    named.toAbsolutePath().normalize().equals(file.toAbsolutePath().normalize())))
+        .forEach(file ->
+            warnings.add(
+                file
+                    + " is skipped, so --prune removes what only it defines; name it with -f, or rename it to .yaml"));
     return visible.stream().filter(file -> file.toString().matches("(?i).*\\.ya?ml")).toList();
   }
 
@@ -112,20 +104,15 @@ final class DefinitionFiles {
           lists.containsKey("issuers") && !YamlFile.isNull(lists.get("issuers").getValueNode());
       for (Node node : items(lists, "tenants")) {
         yaml.read(node, "a tenant", TenantDefinition.class)
-            .map(
-                tenant ->
-                    new Declared<>(
-                        "tenant " + tenant.name(),
-                        tenant,
-                        file.place(node),
-                        parts(file, yaml, node)))
+            .map(tenant ->
+                new Declared<>(
+                    "tenant " + tenant.name(), tenant, file.place(node), parts(file, yaml, node)))
             .ifPresent(tenant -> tenants.merge(tenant.label(), tenant, this::mergeTenant));
       }
       for (Node node : items(lists, "issuers")) {
         yaml.read(node, "an issuer", IssuerDefinition.class)
-            .map(
-                issuer ->
-                    new Declared<>("issuer " + issuer.name(), issuer, file.place(node), Map.of()))
+            .map(issuer ->
+                new Declared<>("issuer " + issuer.name(), issuer, file.place(node), Map.of()))
             .ifPresent(issuer -> issuers.merge(issuer.label(), issuer, this::mergeIssuer));
       }
     }
@@ -141,15 +128,13 @@ final class DefinitionFiles {
     Map<String, String> places = new HashMap<>();
     members.forEach((name, member) -> places.put(field(name), file.place(member.getKeyNode())));
     Map.of("user", TenantDefinition.User.class, "role", TenantDefinition.CustomRole.class)
-        .forEach(
-            (kind, type) -> {
-              for (Node item : items(members, kind + "s")) {
-                Optional.ofNullable(yaml.members(item, kind, type).get("name"))
-                    .flatMap(name -> file.text(name.getValueNode(), "name"))
-                    .ifPresent(
-                        name -> places.put(field(kind + "s[" + name + "]"), file.place(item)));
-              }
-            });
+        .forEach((kind, type) -> {
+          for (Node item : items(members, kind + "s")) {
+            Optional.ofNullable(yaml.members(item, kind, type).get("name"))
+                .flatMap(name -> file.text(name.getValueNode(), "name"))
+                .ifPresent(name -> places.put(field(kind + "s[" + name + "]"), file.place(item)));
+          }
+        });
     return places;
   }
 

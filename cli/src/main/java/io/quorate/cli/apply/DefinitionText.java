@@ -45,15 +45,14 @@ final class DefinitionText {
     Map<String, String> old = before == null ? new HashMap<>() : parts(before);
     List<String> lines = new ArrayList<>();
     parts(after)
-        .forEach(
-            (part, value) -> {
-              String previous = old.remove(part);
-              if (previous == null) {
-                lines.add("+ " + part + value);
-              } else if (!previous.equals(value)) {
-                lines.add("~ " + part + previous + " -> " + value);
-              }
-            });
+        .forEach((part, value) -> {
+          String previous = old.remove(part);
+          if (previous == null) {
+            lines.add("+ " + part + value);
+          } else if (!previous.equals(value)) {
+            lines.add("~ " + part + previous + " -> " + value);
+          }
+        });
     old.forEach((part, value) -> lines.add("- " + part + value));
     return lines;
   }
@@ -69,10 +68,8 @@ final class DefinitionText {
         case "quota", "rates", "backup_schedule" ->
             value
                 .properties()
-                .forEach(
-                    setting ->
-                        parts.put(
-                            name + "." + setting.getKey() + ": ", inline(setting.getValue())));
+                .forEach(setting ->
+                    parts.put(name + "." + setting.getKey() + ": ", inline(setting.getValue())));
         default -> parts.put(name + ": ", inline(value));
       }
     }

@@ -106,9 +106,8 @@ record IssuerDifference(
 
   private static List<Grant> united(List<Grant> grants) {
     Map<Grant, List<String>> roles = new LinkedHashMap<>();
-    grants.forEach(
-        grant ->
-            roles.computeIfAbsent(holder(grant), none -> new ArrayList<>()).addAll(grant.roles()));
+    grants.forEach(grant ->
+        roles.computeIfAbsent(holder(grant), none -> new ArrayList<>()).addAll(grant.roles()));
     List<Grant> united = new ArrayList<>();
     roles.forEach((of, all) -> united.add(new Grant(of.claim(), of.value(), of.tenant(), all)));
     return united;

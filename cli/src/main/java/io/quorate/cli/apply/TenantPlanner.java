@@ -75,9 +75,8 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
 
     boolean enables =
         resulting.values().stream()
-            .anyMatch(
-                user ->
-                    !user.disabled() && currentUsers.getOrDefault(user.name(), user).disabled());
+            .anyMatch(user ->
+                !user.disabled() && currentUsers.getOrDefault(user.name(), user).disabled());
     List<ApiKeyInfo> keys = deletes || enables ? client.identities(name).apiKeys() : List.of();
     deferred.keySet().forEach(role -> requireUnused(role, resulting, keys));
     return new TenantChange(
@@ -153,11 +152,10 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
                 .filter(key -> users.containsKey(key.username()) && key.roles().contains(role))
                 .map(key -> "API key " + key.id()))
         .findFirst()
-        .ifPresent(
-            holder -> {
-              throw ErrorCode.ROLE_IN_USE
-                  .error("roles: can't delete %s: %s has this role".formatted(role, holder))
-                  .withField(DefinitionFiles.field("roles"));
-            });
+        .ifPresent(holder -> {
+          throw ErrorCode.ROLE_IN_USE
+              .error("roles: can't delete %s: %s has this role".formatted(role, holder))
+              .withField(DefinitionFiles.field("roles"));
+        });
   }
 }

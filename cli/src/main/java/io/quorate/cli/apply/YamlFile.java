@@ -68,17 +68,16 @@ record YamlFile(String name, String content, ApplyErrors errors) {
       Node node, String key, List<String> known, Map<String, String> synonyms) {
     Map<String, NodeTuple> members = new LinkedHashMap<>();
     merged(node, key, synonyms, 0)
-        .forEach(
-            (found, member) -> {
-              if (known.contains(found)) {
-                members.put(found, member);
-              } else if (!found.startsWith("x-")) {
-                misshapen(
-                    member.getKeyNode(),
-                    "unknown key '%s' in %s; the known keys are %s"
-                        .formatted(found, key, String.join(", ", known)));
-              }
-            });
+        .forEach((found, member) -> {
+          if (known.contains(found)) {
+            members.put(found, member);
+          } else if (!found.startsWith("x-")) {
+            misshapen(
+                member.getKeyNode(),
+                "unknown key '%s' in %s; the known keys are %s"
+                    .formatted(found, key, String.join(", ", known)));
+          }
+        });
     return members;
   }
 

@@ -87,11 +87,10 @@ final class StoreOptions {
         new URLClassLoader(jars.toArray(URL[]::new), StoreOptions.class.getClassLoader());
     return ServiceLoader.load(StoredBackups.Opener.class, loader)
         .findFirst()
-        .orElseThrow(
-            () ->
-                CliException.error(
-                    "this installation lacks quorate-storage-node.jar in "
-                        + lib
-                        + "; reading a store needs the full package, not the CLI alone"));
+        .orElseThrow(() ->
+            CliException.error(
+                "this installation lacks quorate-storage-node.jar in "
+                    + lib
+                    + "; reading a store needs the full package, not the CLI alone"));
   }
 }

@@ -51,11 +51,10 @@ public final class Preload {
       var senders = new ExecutorCompletionService<Void>(threads);
       for (int i = 0; i < SENDERS; i++) {
         var unused =
-            senders.submit(
-                () -> {
-                  sendAll();
-                  return null;
-                });
+            senders.submit(() -> {
+              sendAll();
+              return null;
+            });
       }
       for (int i = 0; i < SENDERS; i++) {
         senders.take().get();

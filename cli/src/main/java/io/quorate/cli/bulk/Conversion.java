@@ -108,20 +108,18 @@ final class Conversion {
         snapshot.forEachLease(leasedKeys::add);
       }
       SeenKeys seen = new SeenKeys(snapshot.versions(), input.scratch());
-      snapshot.forEachVersion(
-          (version, isDeletion) -> {
-            byte[] key = version.getKey().toByteArray();
-            if (seen.add(key) && !isDeletion) {
-              ForeignRecord record =
-                  new ForeignRecord(
-                      key, version.getValue().toByteArray(), version.getLease(), false);
-              if (leasedKeys == null
-                  || isOversized(record)
-                  || !leasedKeys.add(record, version.getCreateRevision())) {
-                add(record);
-              }
-            }
-          });
+      snapshot.forEachVersion((version, isDeletion) -> {
+        byte[] key = version.getKey().toByteArray();
+        if (seen.add(key) && !isDeletion) {
+          ForeignRecord record =
+              new ForeignRecord(key, version.getValue().toByteArray(), version.getLease(), false);
+          if (leasedKeys == null
+              || isOversized(record)
+              || !leasedKeys.add(record, version.getCreateRevision())) {
+            add(record);
+          }
+        }
+      });
     } catch (InvalidSnapshotException e) {
       throw CliException.error(String.valueOf(e.getMessage()));
     }

@@ -109,12 +109,11 @@ final class LeasedKeys {
           .ifPresent(key -> firstKeys.put(lease.id(), key));
     }
     if (!firstKeys.isEmpty()) {
-      keys.forEach(
-          entry -> {
-            if (Arrays.equals(firstKeys.get(entry.end().leaseId()), entry.key())) {
-              firstKeys.remove(entry.end().leaseId());
-            }
-          });
+      keys.forEach(entry -> {
+        if (Arrays.equals(firstKeys.get(entry.end().leaseId()), entry.key())) {
+          firstKeys.remove(entry.end().leaseId());
+        }
+      });
     }
     taken.addAll(firstKeys.keySet());
     for (long leaseId : taken) {
@@ -149,18 +148,17 @@ final class LeasedKeys {
   /** Grants the leases and writes the keys. Returns the number of keys whose lease ended first. */
   long write(Kv kv, Leases leases, Duration retryFor) throws IOException, InterruptedException {
     BatchSender sender = new BatchSender(kv, retryFor);
-    keys.forEach(
-        entry -> {
-          boolean isQueued = isQueued(entry);
-          if (isQueued || !batch.hasRoomFor(entry.key(), entry.value())) {
-            send(sender);
-          }
-          long leaseId = grant(leases, entry.end().leaseId(), retryFor);
-          batch.put(entry.key(), entry.value(), PutOptions.DEFAULT.endsWith(leaseId));
-          if (isQueued) {
-            send(sender);
-          }
-        });
+    keys.forEach(entry -> {
+      boolean isQueued = isQueued(entry);
+      if (isQueued || !batch.hasRoomFor(entry.key(), entry.value())) {
+        send(sender);
+      }
+      long leaseId = grant(leases, entry.end().leaseId(), retryFor);
+      batch.put(entry.key(), entry.value(), PutOptions.DEFAULT.endsWith(leaseId));
+      if (isQueued) {
+        send(sender);
+      }
+    });
     send(sender);
     for (long leaseId : seconds.keySet()) {
       long unused = grant(leases, leaseId, retryFor);

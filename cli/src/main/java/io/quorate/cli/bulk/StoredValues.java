@@ -41,11 +41,10 @@ final class StoredValues {
   static boolean isEqual(NumberedRecord record, Optional<KeyValue> stored) {
     return record.ttlMs() == 0
         && stored
-            .filter(
-                row ->
-                    !row.end().hasTtl()
-                        && row.end().leaseId() == 0
-                        && Arrays.equals(row.value(), record.value()))
+            .filter(row ->
+                !row.end().hasTtl()
+                    && row.end().leaseId() == 0
+                    && Arrays.equals(row.value(), record.value()))
             .isPresent();
   }
 }

@@ -147,22 +147,21 @@ final class WindowWriter implements AutoCloseable {
       permit.release();
       return;
     }
-    threads.execute(
-        () -> {
-          try {
-            task.run();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            fail(new CliException(ExitCode.INTERRUPTED, "interrupted"));
-          } catch (RuntimeException e) {
-            fail(e);
-          } catch (Error e) {
-            // Such as OutOfMemoryError: otherwise the records would be lost silently.
-            fail(new IllegalStateException("a request was not sent: " + e, e));
-          } finally {
-            permit.release();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        task.run();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        fail(new CliException(ExitCode.INTERRUPTED, "interrupted"));
+      } catch (RuntimeException e) {
+        fail(e);
+      } catch (Error e) {
+        // Such as OutOfMemoryError: otherwise the records would be lost silently.
+        fail(new IllegalStateException("a request was not sent: " + e, e));
+      } finally {
+        permit.release();
+      }
+    });
   }
 
   /** Reports a rejected line, which stops the import unless it is to keep going. */

@@ -32,9 +32,7 @@ public final class PemFiles {
 
   public static PrivateKey privateKey(Path file) throws IOException {
     return Pem.privateKey(TextFile.read(file))
-        .orElseThrow(
-            () ->
-                CliException.error(
-                    file + " holds no private key in PEM form without a passphrase"));
+        .orElseThrow(() ->
+            CliException.error(file + " holds no private key in PEM form without a passphrase"));
   }
 }

@@ -79,11 +79,10 @@ final class AutopilotCommand extends CommandGroup {
                     ? "\nTo turn balancing on: quorate cluster autopilot balancing on"
                     : "")
                 + status.jobs().stream()
-                    .map(
-                        job ->
-                            "\n%s  job %s  %s  %s"
-                                .formatted(
-                                    job.startedAt(), job.jobId(), job.state(), job.description()))
+                    .map(job ->
+                        "\n%s  job %s  %s  %s"
+                            .formatted(
+                                job.startedAt(), job.jobId(), job.state(), job.description()))
                     .collect(Collectors.joining()));
   }
 
@@ -96,15 +95,14 @@ final class AutopilotCommand extends CommandGroup {
         options.admin().call(new GetAutopilotPlan()),
         plan ->
             plan.moves().stream()
-                    .map(
-                        move ->
-                            "Move %s (%s) from %s to %s: %s.\n"
-                                .formatted(
-                                    move.group(),
-                                    Units.bytes(move.sizeBytes()),
-                                    move.from(),
-                                    move.to(),
-                                    move.reason()))
+                    .map(move ->
+                        "Move %s (%s) from %s to %s: %s.\n"
+                            .formatted(
+                                move.group(),
+                                Units.bytes(move.sizeBytes()),
+                                move.from(),
+                                move.to(),
+                                move.reason()))
                     .collect(Collectors.joining())
                 + (plan.moves().isEmpty() ? "No replica moves: " : "After that, ")
                 + plan.end()

@@ -31,16 +31,15 @@ public final class HealthText {
   /** The resources that the node lacks, each after a comma. */
   public static String impairments(NodeInfo node) {
     return node.findings().stream()
-        .map(
-            finding ->
-                switch (finding.code()) {
-                  case "slow_disk" ->
-                      finding.severity().equals("error") ? ", hung disk" : ", slow disk";
-                  case "cpu_starved" -> ", starved of CPU";
-                  case "packet_loss" -> ", packet loss";
-                  case "log_blocked" -> ", log blocked";
-                  default -> "";
-                })
+        .map(finding ->
+            switch (finding.code()) {
+              case "slow_disk" ->
+                  finding.severity().equals("error") ? ", hung disk" : ", slow disk";
+              case "cpu_starved" -> ", starved of CPU";
+              case "packet_loss" -> ", packet loss";
+              case "log_blocked" -> ", log blocked";
+              default -> "";
+            })
         .collect(Collectors.joining());
   }
 

@@ -24,9 +24,8 @@ final class LeaderChangeTable {
             .text("CAUSE", row -> row.change().cause())
             .text("REASON", row -> row.change().reason()),
         groups.stream()
-            .flatMap(
-                group ->
-                    group.leaderChanges().stream().map(change -> new Row(group.groupId(), change)))
+            .flatMap(group ->
+                group.leaderChanges().stream().map(change -> new Row(group.groupId(), change)))
             .sorted(Comparator.comparing((Row row) -> Instant.parse(row.change().at())).reversed())
             .toList());
   }

@@ -92,12 +92,10 @@ public final class ConnectionOptions {
   /** The sign-in that a command for keys needs, if it ran in the tenant system. */
   public Optional<String> loginForKeys() {
     return Optional.ofNullable(withoutKeys)
-        .map(
-            staff ->
-                "quorate login %s%s --tenant default"
-                    .formatted(
-                        staff.url(),
-                        staff.ca() == null ? "" : " --ca " + Shell.quoted(staff.ca())));
+        .map(staff ->
+            "quorate login %s%s --tenant default"
+                .formatted(
+                    staff.url(), staff.ca() == null ? "" : " --ca " + Shell.quoted(staff.ca())));
   }
 
   public Optional<String> identity() {

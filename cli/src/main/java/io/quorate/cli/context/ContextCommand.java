@@ -45,15 +45,14 @@ public final class ContextCommand extends CommandGroup {
         shell,
         table,
         contexts.all().stream()
-            .map(
-                context ->
-                    new Row(
-                        context.name(),
-                        context.name().equals(contexts.current()),
-                        context.url(),
-                        context.tenant(),
-                        context.username(),
-                        context.hasCredentials()))
+            .map(context ->
+                new Row(
+                    context.name(),
+                    context.name().equals(contexts.current()),
+                    context.url(),
+                    context.tenant(),
+                    context.username(),
+                    context.hasCredentials()))
             .toList());
   }
 

@@ -55,20 +55,19 @@ final class ContextTokens implements TokenStore {
     Tokens renewed;
     try {
       Contexts after =
-          file.update(
-              contexts -> {
-                Optional<Context> saved = contexts.find(context.name());
-                Tokens stored = saved.map(Context::tokens).orElse(null);
-                if (stored != null && !stored.equals(stale)) {
-                  return contexts;
-                }
-                Tokens fresh = exchange.apply(stale);
-                exchanged.set(fresh);
-                // A later login with a token file has no tokens to share, and must stay.
-                return saved.map(Context::issuerTokenFile).isPresent()
-                    ? contexts
-                    : contexts.with(context.withTokens(fresh));
-              });
+          file.update(contexts -> {
+            Optional<Context> saved = contexts.find(context.name());
+            Tokens stored = saved.map(Context::tokens).orElse(null);
+            if (stored != null && !stored.equals(stale)) {
+              return contexts;
+            }
+            Tokens fresh = exchange.apply(stale);
+            exchanged.set(fresh);
+            // A later login with a token file has no tokens to share, and must stay.
+            return saved.map(Context::issuerTokenFile).isPresent()
+                ? contexts
+                : contexts.with(context.withTokens(fresh));
+          });
       renewed =
           Optional.ofNullable(exchanged.get())
               .or(() -> after.find(context.name()).map(Context::tokens))

@@ -29,11 +29,9 @@ record Contexts(
   /** Returns the named context, or fails with {@code exitCode}. */
   Context require(String name, int exitCode) {
     return find(name)
-        .orElseThrow(
-            () ->
-                new CliException(
-                    exitCode,
-                    "there is no context \"%s\"; see: quorate context list".formatted(name)));
+        .orElseThrow(() ->
+            new CliException(
+                exitCode, "there is no context \"%s\"; see: quorate context list".formatted(name)));
   }
 
   Optional<Context> chosen() {
@@ -63,10 +61,9 @@ record Contexts(
   boolean isSignedOut(String url, String issuer) {
     List<Context> own =
         all.stream()
-            .filter(
-                context ->
-                    url.equals(context.url())
-                        && String.valueOf(context.username()).startsWith(issuer + ":"))
+            .filter(context ->
+                url.equals(context.url())
+                    && String.valueOf(context.username()).startsWith(issuer + ":"))
             .toList();
     return !own.isEmpty() && own.stream().noneMatch(Context::hasCredentials);
   }

@@ -36,13 +36,12 @@ public record SavedSessions(Shell shell, String url, Path authorities) {
     // An update needs a home directory that can be written, which a systemd unit may not have.
     if (file.read().all().stream().anyMatch(context -> url.equals(context.url()))) {
       Contexts unused =
-          file.update(
-              contexts ->
-                  new Contexts(
-                      contexts.current(),
-                      contexts.all().stream()
-                          .map(one -> url.equals(one.url()) ? one.withUrl(next) : one)
-                          .toList()));
+          file.update(contexts ->
+              new Contexts(
+                  contexts.current(),
+                  contexts.all().stream()
+                      .map(one -> url.equals(one.url()) ? one.withUrl(next) : one)
+                      .toList()));
     }
   }
 

@@ -75,16 +75,15 @@ final class DeliveryBoard implements AutoCloseable {
     var unused =
         client()
             .kv()
-            .transact(
-                transaction -> {
-                  DeliveryRecord current =
-                      keys.decodeRecord(transaction.get(keys.record()).map(KeyValue::requireValue));
-                  DeliveryRecord next = change.apply(current);
-                  if (!next.equals(current)) {
-                    transaction.put(keys.record(), ApiJson.encode(next).toByteArray());
-                  }
-                  return next;
-                });
+            .transact(transaction -> {
+              DeliveryRecord current =
+                  keys.decodeRecord(transaction.get(keys.record()).map(KeyValue::requireValue));
+              DeliveryRecord next = change.apply(current);
+              if (!next.equals(current)) {
+                transaction.put(keys.record(), ApiJson.encode(next).toByteArray());
+              }
+              return next;
+            });
   }
 
   /** Publishes a report unless the view has it. This also replaces a lease that has expired. */

@@ -86,10 +86,9 @@ public final class DeliveryCommand extends ResultCommand {
       PrefixState current = history.current();
       return history
           .find(current, board.view().goodStatesBefore(current.digest()))
-          .map(
-              good ->
-                  "To undo this: quorate kv revert %s --before %s%s"
-                      .formatted(prefix, good.replacedAt(), connection.arguments()))
+          .map(good ->
+              "To undo this: quorate kv revert %s --before %s%s"
+                  .formatted(prefix, good.replacedAt(), connection.arguments()))
           .orElse(search);
     } catch (QuorateException e) {
       shell.say("warning: can't read the history of the prefix: " + e.detail());

@@ -40,13 +40,12 @@ public record DeliveryKeys(String prefix) {
   /** Decodes the keys of the folder, by their relative names. */
   DeliveryView view(Map<String, byte[]> values) {
     Map<String, InstanceReport> instances = new TreeMap<>();
-    values.forEach(
-        (name, value) -> {
-          if (name.startsWith(INSTANCES)) {
-            instances.put(
-                name.substring(INSTANCES.length()), decode(name, value, InstanceReport.class));
-          }
-        });
+    values.forEach((name, value) -> {
+      if (name.startsWith(INSTANCES)) {
+        instances.put(
+            name.substring(INSTANCES.length()), decode(name, value, InstanceReport.class));
+      }
+    });
     return new DeliveryView(decodeRecord(Optional.ofNullable(values.get(RECORD))), instances);
   }
 

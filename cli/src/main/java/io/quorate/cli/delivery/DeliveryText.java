@@ -28,14 +28,11 @@ final class DeliveryText {
   static Map<String, InstanceRow> rows(DeliveryView view, String state) {
     Map<String, InstanceRow> rows = new TreeMap<>();
     view.instances()
-        .forEach(
-            (id, report) ->
-                rows.put(
-                    id,
-                    new InstanceRow(
-                        safe(report.name()),
-                        status(view, id, report, state),
-                        safe(report.problem()))));
+        .forEach((id, report) ->
+            rows.put(
+                id,
+                new InstanceRow(
+                    safe(report.name()), status(view, id, report, state), safe(report.problem()))));
     for (Turn turn : view.haltsOf(state)) {
       InstanceReport report = view.instances().get(turn.instance());
       String now =

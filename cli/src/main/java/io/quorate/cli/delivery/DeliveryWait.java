@@ -126,25 +126,23 @@ public final class DeliveryWait {
 
   private void show(DeliveryView view, String state) {
     Map<String, InstanceRow> rows = DeliveryText.rows(view, state);
-    rows.forEach(
-        (id, row) -> {
-          if (!row.equals(shown.get(id))) {
-            shell.say(
-                "%s: %s%s (%s)"
-                    .formatted(
-                        row.instance(),
-                        row.status(),
-                        row.reason().isEmpty() ? "" : ": " + row.reason(),
-                        DeliveryText.progress(view, state)));
-          }
-        });
-    shown.forEach(
-        (id, row) -> {
-          if (!rows.containsKey(id)) {
-            shell.say("warning: " + row.instance() + " has stopped or lost its connection");
-            unsettle();
-          }
-        });
+    rows.forEach((id, row) -> {
+      if (!row.equals(shown.get(id))) {
+        shell.say(
+            "%s: %s%s (%s)"
+                .formatted(
+                    row.instance(),
+                    row.status(),
+                    row.reason().isEmpty() ? "" : ": " + row.reason(),
+                    DeliveryText.progress(view, state)));
+      }
+    });
+    shown.forEach((id, row) -> {
+      if (!rows.containsKey(id)) {
+        shell.say("warning: " + row.instance() + " has stopped or lost its connection");
+        unsettle();
+      }
+    });
     shown = rows;
   }
 }

@@ -152,10 +152,9 @@ public record HaltedDeliveries(List<Halt> items, @Nullable String warning) {
   public List<String> lines() {
     return Stream.concat(
             items.stream()
-                .map(
-                    halt ->
-                        "%s  failed on %s: %s"
-                            .formatted(halt.prefix(), halt.instance(), halt.reason())),
+                .map(halt ->
+                    "%s  failed on %s: %s"
+                        .formatted(halt.prefix(), halt.instance(), halt.reason())),
             Stream.ofNullable(warning))
         .map(DeliveryText::safe)
         .toList();

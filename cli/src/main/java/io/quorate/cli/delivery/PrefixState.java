@@ -17,11 +17,10 @@ record PrefixState(String digest, Map<String, byte[]> values) {
   static PrefixState of(Map<String, byte[]> values) {
     MessageDigest digest = Sha256.digest();
     new TreeMap<>(values)
-        .forEach(
-            (name, value) -> {
-              digest.update(Sha256.of(name.getBytes(UTF_8)));
-              digest.update(Sha256.of(value));
-            });
+        .forEach((name, value) -> {
+          digest.update(Sha256.of(name.getBytes(UTF_8)));
+          digest.update(Sha256.of(value));
+        });
     return new PrefixState(HexFormat.of().formatHex(digest.digest(), 0, 16), values);
   }
 }

@@ -63,11 +63,10 @@ public final class StageOptions {
   public void check(FollowOptions follow) {
     if (check == null) {
       Stream.of("--max-parallel", "--health-timeout", "--min-healthy", "--instance")
-          .forEach(
-              option ->
-                  UsageChecks.check(
-                      !command.commandLine().getParseResult().hasMatchedOption(option),
-                      option + " needs --staged"));
+          .forEach(option ->
+              UsageChecks.check(
+                  !command.commandLine().getParseResult().hasMatchedOption(option),
+                  option + " needs --staged"));
       return;
     }
     UsageChecks.check(follow.watch, "--staged needs --watch");

@@ -132,11 +132,10 @@ public final class StagedInstance {
       }
       failure = Optional.of(e.detail());
     }
-    failure.ifPresent(
-        reason -> {
-          warn("can't take part in the delivery, retrying: " + reason);
-          requests.pause();
-        });
+    failure.ifPresent(reason -> {
+      warn("can't take part in the delivery, retrying: " + reason);
+      requests.pause();
+    });
   }
 
   private void step() throws IOException, InterruptedException {

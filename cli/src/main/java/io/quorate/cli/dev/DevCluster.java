@@ -253,15 +253,11 @@ final class DevCluster {
     RunningCluster now = running();
     while (now.anyAlive()) {
       now.processes()
-          .forEach(
-              (service, process) -> {
-                if (!cancelled
-                    && !process.alive()
-                    && !isRetired(service)
-                    && reported.add(process)) {
-                  progress.accept(service + " has ended; start it again with: " + restartHint);
-                }
-              });
+          .forEach((service, process) -> {
+            if (!cancelled && !process.alive() && !isRetired(service) && reported.add(process)) {
+              progress.accept(service + " has ended; start it again with: " + restartHint);
+            }
+          });
       TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
       now = running();
     }

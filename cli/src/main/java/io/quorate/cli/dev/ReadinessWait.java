@@ -156,12 +156,11 @@ final class ReadinessWait {
   }
 
   private void requireAlive(Map<String, Process> children) {
-    children.forEach(
-        (service, process) -> {
-          if (!process.isAlive()) {
-            throw endedEarly(service, process.exitValue());
-          }
-        });
+    children.forEach((service, process) -> {
+      if (!process.isAlive()) {
+        throw endedEarly(service, process.exitValue());
+      }
+    });
   }
 
   /** Returns the services that are not ready, each with its first failed check. */

@@ -55,12 +55,11 @@ final class StartupBanner {
                 .map(service -> service.id() + " http://" + service.metrics() + "/metrics")
                 .collect(Collectors.joining("\n           ")),
             etcdUrl
-                .map(
-                    etcd ->
-                        "  Tenant \"etcd\" speaks etcd's API, without sign-in:\n  etcdctl --endpoints=%s%s put greeting hello\n\n"
-                            .formatted(
-                                etcd,
-                                tls ? " --cacert=" + layout.certificates().certificateFile() : ""))
+                .map(etcd ->
+                    "  Tenant \"etcd\" speaks etcd's API, without sign-in:\n  etcdctl --endpoints=%s%s put greeting hello\n\n"
+                        .formatted(
+                            etcd,
+                            tls ? " --cacert=" + layout.certificates().certificateFile() : ""))
                 .orElse(""));
   }
 }

@@ -55,17 +55,17 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
       String urls = String.join(",", endpoints);
       if (certificate == null) {
         return """
-            etcdctl --endpoints=%s --user=%s/%s:%s get / --prefix
-            The API key is shown only now, and expires in a year. kube-apiserver signs in by client
-            certificate, which needs a gateway with TLS.\
-            """
+        etcdctl --endpoints=%s --user=%s/%s:%s get / --prefix
+        The API key is shown only now, and expires in a year. kube-apiserver signs in by client
+        certificate, which needs a gateway with TLS.\
+        """
             .formatted(urls, tenant, user, apiKey);
       }
       return """
-          etcdctl --endpoints=%1$s%2$s --cert=%4$s --key=%5$s get / --prefix
-          kube-apiserver --etcd-servers=%1$s%3$s --etcd-certfile=%4$s --etcd-keyfile=%5$s
-          The certificate expires in a year. Renew it with: quorate etcd client %6$s --tenant %7$s --dir %8$s\
-          """
+      etcdctl --endpoints=%1$s%2$s --cert=%4$s --key=%5$s get / --prefix
+      kube-apiserver --etcd-servers=%1$s%3$s --etcd-certfile=%4$s --etcd-keyfile=%5$s
+      The certificate expires in a year. Renew it with: quorate etcd client %6$s --tenant %7$s --dir %8$s\
+      """
           .formatted(
               urls,
               ca == null ? "" : " --cacert=" + ca,

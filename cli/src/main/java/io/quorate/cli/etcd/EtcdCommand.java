@@ -184,11 +184,9 @@ public final class EtcdCommand extends CommandGroup {
         "a tenant trusts at most " + ClientCa.MAX_PER_TENANT + " authorities");
     List<String> removed =
         before.clientCas().stream()
-            .filter(
-                known ->
-                    !add
-                        && given.stream()
-                            .noneMatch(ca -> ca.fingerprint().equals(known.fingerprint())))
+            .filter(known ->
+                !add
+                    && given.stream().noneMatch(ca -> ca.fingerprint().equals(known.fingerprint())))
             .map(ClientCaInfo::subject)
             .toList();
     if (!removed.isEmpty()) {

@@ -51,12 +51,11 @@ final class PulledDirectory {
     } finally {
       workspace.clearScratch();
     }
-    plan.abandoned.forEach(
-        name ->
-            log.accept(
-                "warning: "
-                    + root.resolve(name)
-                    + " stays although its key is gone, because no pull wrote its content"));
+    plan.abandoned.forEach(name ->
+        log.accept(
+            "warning: "
+                + root.resolve(name)
+                + " stays although its key is gone, because no pull wrote its content"));
   }
 
   boolean isCommandPending() {

@@ -124,13 +124,14 @@ public final class IssuerCommand extends CommandGroup {
 
   private static String details(IssuerInfo issuer) {
     return """
-        issuer:          %s
-        url:             %s
-        audience:        %s
-        username claim:  %s
-        single sign-on:  %s
-        scopes:          %s
-        grants:          %s"""
+    issuer:          %s
+    url:             %s
+    audience:        %s
+    username claim:  %s
+    single sign-on:  %s
+    scopes:          %s
+    grants:          %s\
+    """
             .formatted(
                 issuer.name(),
                 issuer.url(),

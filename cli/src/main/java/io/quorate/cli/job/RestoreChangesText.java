@@ -40,9 +40,8 @@ public final class RestoreChangesText {
       return "Only the tenant's owners see the names of the keys. If you are one, add --context.\n";
     }
     StringBuilder lines = new StringBuilder(heading);
-    keys.forEach(
-        key ->
-            lines.append("  %-9s  %s\n".formatted(key.effect(), RecordFormatter.text(key.key()))));
+    keys.forEach(key ->
+        lines.append("  %-9s  %s\n".formatted(key.effect(), RecordFormatter.text(key.key()))));
     return lines + (all > keys.size() ? "  and " + (all - keys.size()) + " more\n" : "");
   }
 

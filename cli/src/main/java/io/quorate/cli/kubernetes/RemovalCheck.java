@@ -37,11 +37,8 @@ record RemovalCheck(HttpClient http, Function<String, URI> placementUrl) {
     List<String> occupied =
         newest(remaining, removed).nodes().stream()
             .filter(node -> node.size() > 1 && removed.contains(node.get(0)))
-            .map(
-                node ->
-                    node.get(0)
-                        + " has replicas of "
-                        + String.join(", ", node.subList(1, node.size())))
+            .map(node ->
+                node.get(0) + " has replicas of " + String.join(", ", node.subList(1, node.size())))
             .toList();
     if (!occupied.isEmpty()) {
       throw CliException.error(
@@ -64,11 +61,10 @@ record RemovalCheck(HttpClient http, Function<String, URI> placementUrl) {
     }
     return placements.stream()
         .max(Comparator.comparingLong(Placement::revision))
-        .orElseThrow(
-            () ->
-                CliException.error(
-                    "no node says whether %s can be removed (%s): repair or upgrade the nodes before you lower nodes.replicas"
-                        .formatted(String.join(", ", removed), String.join("; ", failures))));
+        .orElseThrow(() ->
+            CliException.error(
+                "no node says whether %s can be removed (%s): repair or upgrade the nodes before you lower nodes.replicas"
+                    .formatted(String.join(", ", removed), String.join("; ", failures))));
   }
 
   private Placement read(String pod) throws IOException, InterruptedException {

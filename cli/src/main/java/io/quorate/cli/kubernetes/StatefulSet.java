@@ -18,10 +18,9 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
   Optional<RolloutState> state() throws IOException, InterruptedException {
     JsonNode set =
         api.get(path())
-            .orElseThrow(
-                () ->
-                    CliException.notFound(
-                        "the namespace " + namespace + " has no StatefulSet " + name));
+            .orElseThrow(() ->
+                CliException.notFound(
+                    "the namespace " + namespace + " has no StatefulSet " + name));
     if (set.at("/status/observedGeneration").asLong() < set.at("/metadata/generation").asLong()) {
       return Optional.empty();
     }
@@ -66,7 +65,8 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
     api.patch(
         path(),
         """
-        {"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": null}}}""");
+        {"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": null}}}\
+        """);
   }
 
   private Pod pod(int ordinal, String wantedRevision) throws IOException, InterruptedException {

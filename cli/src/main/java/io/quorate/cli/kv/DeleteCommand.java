@@ -135,14 +135,13 @@ final class DeleteCommand extends ResultCommand {
         ifReadable(() -> Positions.of(kv.page(range, 1, null).revisions()));
     Runnable showUndo =
         () ->
-            before.ifPresent(
-                position ->
-                    shell.say(
-                        "To undo this: quorate kv revert %s --only-deleted --before %s%s"
-                            .formatted(
-                                keys.option("--prefix", prefix),
-                                UndoState.of(shell, admin, bytes, null, position.text()),
-                                connection.arguments())));
+            before.ifPresent(position ->
+                shell.say(
+                    "To undo this: quorate kv revert %s --only-deleted --before %s%s"
+                        .formatted(
+                            keys.option("--prefix", prefix),
+                            UndoState.of(shell, admin, bytes, null, position.text()),
+                            connection.arguments())));
     long count;
     try {
       count = kv.deletePrefix(bytes);

@@ -48,11 +48,10 @@ final class HistoryCommand extends KeyCommand {
       history
           .limit(limit)
           .takeWhile(row -> !shell.out().checkError())
-          .forEach(
-              row -> {
-                rows.write(row);
-                listed.increment();
-              });
+          .forEach(row -> {
+            rows.write(row);
+            listed.increment();
+          });
     }
     if (listed.sum() == 0) {
       shell.say("The history has no version of this key.");

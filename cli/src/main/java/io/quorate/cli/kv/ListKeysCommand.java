@@ -29,11 +29,10 @@ import picocli.CommandLine.Parameters;
     })
 final class ListKeysCommand extends ResultCommand {
   private static final Table<Browse.Name> NAMES =
-      Table.<Browse.Name>of(
-              name ->
-                  JsonNodeFactory.instance
-                      .objectNode()
-                      .set(name.isFolder() ? "prefix" : "key", JsonOutput.bytes(name.bytes())))
+      Table.<Browse.Name>of(name ->
+              JsonNodeFactory.instance
+                  .objectNode()
+                  .set(name.isFolder() ? "prefix" : "key", JsonOutput.bytes(name.bytes())))
           .text("TYPE", name -> name.isFolder() ? "folder" : "key")
           .text("NAME", name -> RecordFormatter.text(name.bytes()));
 

@@ -97,10 +97,8 @@ final class PurgeCommand extends ResultCommand {
   private static boolean isCurrent(QuorateClient client, byte[] key) {
     return HistoryRow.of(client.browse(), key)
         .findFirst()
-        .orElseThrow(
-            () ->
-                CliException.notFound(
-                    "the key has no versions, so nothing was purged; check its name"))
+        .orElseThrow(() ->
+            CliException.notFound("the key has no versions, so nothing was purged; check its name"))
         .isCurrent();
   }
 

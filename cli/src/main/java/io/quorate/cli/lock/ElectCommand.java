@@ -97,11 +97,9 @@ public final class ElectCommand extends GatewayCommand {
     byte[] proclaimed = String.valueOf(value).getBytes(StandardCharsets.UTF_8);
     return elections
         .campaign(name, proclaimed, time.ttl, time.wait)
-        .orElseThrow(
-            () ->
-                CliException.conflict(
-                    "another candidate leads \"%s\"; see: quorate elect %1$s --show"
-                        .formatted(name)));
+        .orElseThrow(() ->
+            CliException.conflict(
+                "another candidate leads \"%s\"; see: quorate elect %1$s --show".formatted(name)));
   }
 
   private int listen(Elections elections) {

@@ -94,11 +94,10 @@ public final class LockCommand extends ResultCommand {
   private Lock take(Locks locks) {
     return locks
         .tryLock(name, time.ttl, time.wait)
-        .orElseThrow(
-            () ->
-                CliException.conflict(
-                    "the lock \"%s\" is held by %s; see: quorate lock %1$s --show"
-                        .formatted(name, holder(locks))));
+        .orElseThrow(() ->
+            CliException.conflict(
+                "the lock \"%s\" is held by %s; see: quorate lock %1$s --show"
+                    .formatted(name, holder(locks))));
   }
 
   /** Describes the holder of a lock that could not be acquired. */
@@ -107,11 +106,10 @@ public final class LockCommand extends ResultCommand {
       return locks.queue(name).stream()
           .limit(1)
           .filter(holder -> holder.user() != null)
-          .map(
-              holder ->
-                  holder.user()
-                      + (holder.address() == null ? "" : " from " + holder.address())
-                      + (holder.since() == null ? "" : " since " + since(holder)))
+          .map(holder ->
+              holder.user()
+                  + (holder.address() == null ? "" : " from " + holder.address())
+                  + (holder.since() == null ? "" : " since " + since(holder)))
           .findAny()
           .orElse("another client");
     } catch (QuorateException e) {

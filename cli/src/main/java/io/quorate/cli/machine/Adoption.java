@@ -82,22 +82,20 @@ record Adoption(Shell shell, MachineFiles files) {
       expected.put(own + ".certificate", server.certificate());
       expected.put(own + ".private_key", server.key());
     }
-    expected.forEach(
-        (key, name) -> {
-          if (!files.path(required(server, settings, key)).normalize().equals(files.path(name))) {
-            throw CliException.conflict(
-                "%s in %s must be %s, which the cluster will renew; move the file there, and restart the %s"
-                    .formatted(key, server.configuration(), files.path(name), server));
-          }
-        });
+    expected.forEach((key, name) -> {
+      if (!files.path(required(server, settings, key)).normalize().equals(files.path(name))) {
+        throw CliException.conflict(
+            "%s in %s must be %s, which the cluster will renew; move the file there, and restart the %s"
+                .formatted(key, server.configuration(), files.path(name), server));
+      }
+    });
   }
 
   private String required(ServerKind server, Map<String, String> settings, String key) {
     return Optional.ofNullable(settings.get(key))
-        .orElseThrow(
-            () ->
-                CliException.conflict(
-                    "--adopt needs %s in %s".formatted(key, files.path(server.configuration()))));
+        .orElseThrow(() ->
+            CliException.conflict(
+                "--adopt needs %s in %s".formatted(key, files.path(server.configuration()))));
   }
 
   /** A server's file, by dotted key. */
@@ -175,14 +173,13 @@ record Adoption(Shell shell, MachineFiles files) {
     MachineState state =
         earlier
             .filter(known -> !known.isWritingFiles())
-            .orElseGet(
-                () ->
-                    MachineState.begun(
-                        Origin.ADOPT,
-                        machine,
-                        earlier.map(MachineState::key).orElseGet(MachineKey::generate),
-                        "",
-                        List.of(machine.at(ServerKind.GATEWAY).advertised())))
+            .orElseGet(() ->
+                MachineState.begun(
+                    Origin.ADOPT,
+                    machine,
+                    earlier.map(MachineState::key).orElseGet(MachineKey::generate),
+                    "",
+                    List.of(machine.at(ServerKind.GATEWAY).advertised())))
             .save(files);
     MachineClient client = MachineClient.of(files, state);
     MachineReply reply;

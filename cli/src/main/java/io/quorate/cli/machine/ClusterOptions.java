@@ -184,8 +184,7 @@ final class ClusterOptions {
     UsageChecks.check(
         shell.variable("AWS_SESSION_TOKEN").isEmpty(),
         "AWS_SESSION_TOKEN is set, but the nodes need credentials that don't expire; give an access key, or unset the variables to use the machines' role");
-    SharedFile.ENVIRONMENT.forEach(
-        variable ->
-            shell.variable(variable).ifPresent(value -> shared.putEnvironment(variable, value)));
+    SharedFile.ENVIRONMENT.forEach(variable ->
+        shell.variable(variable).ifPresent(value -> shared.putEnvironment(variable, value)));
   }
 }

@@ -51,12 +51,11 @@ record ClusterTrust(UnaryOperator<List<X509Certificate>> anchors) implements X50
   }
 
   static ClusterTrust pinned(ByteString pin) {
-    return new ClusterTrust(
-        shown ->
-            shown.stream()
-                .skip(1)
-                .filter(certificate -> MachineTokens.pin(certificate).equals(pin))
-                .toList());
+    return new ClusterTrust(shown ->
+        shown.stream()
+            .skip(1)
+            .filter(certificate -> MachineTokens.pin(certificate).equals(pin))
+            .toList());
   }
 
   /** Whether a gateway of the cluster responds at an address. */

@@ -82,10 +82,9 @@ record ConfiguredAddresses(MachineFiles files, Machine saved) {
   boolean haveMoved() throws IOException {
     Machine configured = read();
     return saved.servers().keySet().stream()
-        .anyMatch(
-            server ->
-                !Hosts.areSame(configured.host(server), saved.host(server))
-                    && !Hosts.contains(saved.hosts(), configured.host(server)));
+        .anyMatch(server ->
+            !Hosts.areSame(configured.host(server), saved.host(server))
+                && !Hosts.contains(saved.hosts(), configured.host(server)));
   }
 
   /**
@@ -96,14 +95,13 @@ record ConfiguredAddresses(MachineFiles files, Machine saved) {
     List<String> old = List.of(from.host(), saved.host());
     Map<ServerKind, Machine.Addresses> servers = new EnumMap<>(ServerKind.class);
     from.servers()
-        .forEach(
-            (server, at) ->
-                servers.put(
-                    server,
-                    new Machine.Addresses(
-                        replaced(at.advertised(), old, host),
-                        replaced(at.listen(), old, Hosts.bound(host)),
-                        replaced(at.metrics(), old, Hosts.bound(host)))));
+        .forEach((server, at) ->
+            servers.put(
+                server,
+                new Machine.Addresses(
+                    replaced(at.advertised(), old, host),
+                    replaced(at.listen(), old, Hosts.bound(host)),
+                    replaced(at.metrics(), old, Hosts.bound(host)))));
     // An adopted machine has its old address among its further hosts.
     List<String> hosts =
         from.hosts().stream()
@@ -162,14 +160,13 @@ record ConfiguredAddresses(MachineFiles files, Machine saved) {
             server == ServerKind.NODE
                 && !to.advertised().equals(to.listen())
                 && !keys.contains("peers." + saved.name()));
-    needed.forEach(
-        (key, isNeeded) -> {
-          if (isNeeded && !keys.contains(key)) {
-            throw CliException.conflict(
-                "%s lacks %s, and nothing was changed; set it there, and repeat this command"
-                    .formatted(files.path(server.configuration()), key));
-          }
-        });
+    needed.forEach((key, isNeeded) -> {
+      if (isNeeded && !keys.contains(key)) {
+        throw CliException.conflict(
+            "%s lacks %s, and nothing was changed; set it there, and repeat this command"
+                .formatted(files.path(server.configuration()), key));
+      }
+    });
   }
 
   /** A list can also be one text with commas. */

@@ -42,34 +42,31 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
     boolean hasData = files.hasData();
     boolean hasGateway = ServerUnits.isActive(ServerKind.GATEWAY);
     Optional<MachineState> continued =
-        earlier.filter(
-            state ->
-                hasData
-                    || hasGateway
-                    || state.hasReached(Stage.FOUNDED)
-                    || state.origin() == Origin.ADOPT);
-    continued.ifPresent(
-        state -> {
-          if (!hasData || state.origin() != origin || !state.machine().equals(machine)) {
-            throw CliException.conflict(
-                "%s has begun to set up this machine as %s. Repeat it with the same data, names and ports; %s"
-                    .formatted(
-                        state.origin().command, state.machine().name(), MachineFiles.START_OVER));
-          }
-        });
+        earlier.filter(state ->
+            hasData
+                || hasGateway
+                || state.hasReached(Stage.FOUNDED)
+                || state.origin() == Origin.ADOPT);
+    continued.ifPresent(state -> {
+      if (!hasData || state.origin() != origin || !state.machine().equals(machine)) {
+        throw CliException.conflict(
+            "%s has begun to set up this machine as %s. Repeat it with the same data, names and ports; %s"
+                .formatted(
+                    state.origin().command, state.machine().name(), MachineFiles.START_OVER));
+      }
+    });
     preflight.checkHost(machine);
     if (continued.isEmpty()) {
       ServerUnits.stopAll();
       Preflight.holdPorts(machine).close();
     }
-    return continued.orElseGet(
-        () ->
-            MachineState.begun(
-                origin,
-                machine,
-                MachineKey.generate(),
-                "",
-                List.of(machine.at(ServerKind.GATEWAY).advertised())));
+    return continued.orElseGet(() ->
+        MachineState.begun(
+            origin,
+            machine,
+            MachineKey.generate(),
+            "",
+            List.of(machine.at(ServerKind.GATEWAY).advertised())));
   }
 
   /**

@@ -55,13 +55,10 @@ final class Hosts {
     return addresses.stream().noneMatch(Hosts::canBind)
         && NetworkInterface.networkInterfaces()
             .flatMap(link -> link.getInterfaceAddresses().stream())
-            .anyMatch(
-                own ->
-                    addresses.stream()
-                        .anyMatch(
-                            other ->
-                                sharePrefix(
-                                    own.getAddress(), other, own.getNetworkPrefixLength())));
+            .anyMatch(own ->
+                addresses.stream()
+                    .anyMatch(other ->
+                        sharePrefix(own.getAddress(), other, own.getNetworkPrefixLength())));
   }
 
   /** Where a server listens that others reach at this host. */

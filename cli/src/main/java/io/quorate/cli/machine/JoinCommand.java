@@ -157,11 +157,10 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
             : earlier
                 .filter(state -> !state.isWritingFiles())
                 .map(MachineState::machine)
-                .map(
-                    known ->
-                        options.hosts.isEmpty()
-                            ? known
-                            : new Machine(known.name(), options.hosts, known.servers()));
+                .map(known ->
+                    options.hosts.isEmpty()
+                        ? known
+                        : new Machine(known.name(), options.hosts, known.servers()));
     if (earlier.isEmpty() && configured.isEmpty()) {
       new Preflight(shell, files).requireUnused();
     } else if (configured.isEmpty()) {

@@ -128,11 +128,10 @@ record MachineMove(
   private List<String> gateways() {
     Stream<String> ofOthers =
         others.stream()
-            .flatMap(
-                node ->
-                    before.gateways().stream()
-                        .map(old -> new HostPort(Hosts.of(node), HostPort.parse(old).port()))
-                        .map(HostPort::toString));
+            .flatMap(node ->
+                before.gateways().stream()
+                    .map(old -> new HostPort(Hosts.of(node), HostPort.parse(old).port()))
+                    .map(HostPort::toString));
     return Stream.of(
             Stream.of(to.toRecord().getGatewayAddress()), ofOthers, before.gateways().stream())
         .flatMap(some -> some)

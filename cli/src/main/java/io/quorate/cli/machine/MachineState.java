@@ -70,10 +70,9 @@ record MachineState(
 
   static MachineState require(MachineFiles files) throws IOException {
     return read(files)
-        .orElseThrow(
-            () ->
-                CliException.notFound(
-                    "this machine was not set up by quorate init or quorate join; both take --adopt for one that was installed by hand"));
+        .orElseThrow(() ->
+            CliException.notFound(
+                "this machine was not set up by quorate init or quorate join; both take --adopt for one that was installed by hand"));
   }
 
   boolean hasReached(Stage other) {

@@ -50,11 +50,10 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
     Optional<Admin> admin =
         client
             .session()
-            .map(
-                session ->
-                    new SavedSessions(shell, url, files.authorities())
-                        .save(Principal.SYSTEM_TENANT, session.username(), session.tokens())
-                        .admin());
+            .map(session ->
+                new SavedSessions(shell, url, files.authorities())
+                    .save(Principal.SYSTEM_TENANT, session.username(), session.tokens())
+                    .admin());
     if (replaces && machine.has(ServerKind.NODE) && !units.isReady(ServerKind.NODE)) {
       rejoin(units, admin);
     }
@@ -70,12 +69,11 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
     shell.say(
         client
             .session()
-            .map(
-                session ->
-                    ("You are signed in as %1$s of the tenant system, which operates the cluster."
-                            + " See: quorate status\n"
-                            + "To read or write keys here, run: quorate login %2$s --ca %3$s --tenant default")
-                        .formatted(session.username(), url, files.authorities()))
+            .map(session ->
+                ("You are signed in as %1$s of the tenant system, which operates the cluster."
+                        + " See: quorate status\n"
+                        + "To read or write keys here, run: quorate login %2$s --ca %3$s --tenant default")
+                    .formatted(session.username(), url, files.authorities()))
             .orElse(
                 "To sign in, run: quorate login %s --ca %s --tenant system"
                     .formatted(url, files.authorities())));

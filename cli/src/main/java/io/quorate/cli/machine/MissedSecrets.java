@@ -56,16 +56,15 @@ record MissedSecrets(Shell shell, MachineFiles files, MachineState state) {
     state
         .machine()
         .servers()
-        .forEach(
-            (server, own) ->
-                servers.put(
-                    server,
-                    new Machine.Addresses(
-                        server == ServerKind.NODE
-                            ? registered.getNodeAddress()
-                            : registered.getGatewayAddress(),
-                        own.listen(),
-                        own.metrics())));
+        .forEach((server, own) ->
+            servers.put(
+                server,
+                new Machine.Addresses(
+                    server == ServerKind.NODE
+                        ? registered.getNodeAddress()
+                        : registered.getGatewayAddress(),
+                    own.listen(),
+                    own.metrics())));
     return new Machine(state.machine().name(), state.machine().hosts(), servers);
   }
 }

@@ -99,12 +99,11 @@ record Preflight(Shell shell, MachineFiles files) {
         sockets.add(listen(HostPort.parse(server.listen())));
         sockets.add(listen(HostPort.parse(server.metrics())));
         TcpProbe.failure(HostPort.parse(server.advertised()), CONNECT_TIMEOUT_MS)
-            .ifPresent(
-                why -> {
-                  throw CliException.error(
-                      "this machine can't reach itself at %s: %s; correct --address"
-                          .formatted(server.advertised(), why));
-                });
+            .ifPresent(why -> {
+              throw CliException.error(
+                  "this machine can't reach itself at %s: %s; correct --address"
+                      .formatted(server.advertised(), why));
+            });
       }
       return all;
     } catch (CliException e) {
@@ -147,11 +146,10 @@ record Preflight(Shell shell, MachineFiles files) {
         cluster.getNodesList().stream().filter(node -> !node.equals(own)).toList();
     List<String> failures =
         others.stream()
-            .flatMap(
-                node ->
-                    TcpProbe.failure(HostPort.parse(node), CONNECT_TIMEOUT_MS)
-                        .map(why -> node + " (" + why + ")")
-                        .stream())
+            .flatMap(node ->
+                TcpProbe.failure(HostPort.parse(node), CONNECT_TIMEOUT_MS)
+                    .map(why -> node + " (" + why + ")")
+                    .stream())
             .toList();
     String message = "this machine can't connect to the nodes at " + String.join(", ", failures);
     if (!failures.isEmpty() && failures.size() == others.size()) {

@@ -99,12 +99,11 @@ record Rebuild(
       // Only a node can read the file's origin, so it may be any cluster with these keys.
       store
           .servers()
-          .forEach(
-              (clusterId, servers) -> {
-                if (servers.unknownKeyId() == null) {
-                  origins.add(clusterId);
-                }
-              });
+          .forEach((clusterId, servers) -> {
+            if (servers.unknownKeyId() == null) {
+              origins.add(clusterId);
+            }
+          });
     } else {
       BackupInfo backup = choose(store, "");
       BackupInfo.Upload upload = backup.upload();
@@ -134,16 +133,15 @@ record Rebuild(
   private static String newestBackups(StoreSummary store) {
     return store.clusterBackups().stream()
         .limit(MAX_NAMED_BACKUPS)
-        .map(
-            backup ->
-                "\n  %s of %s, cluster %s%s"
-                    .formatted(
-                        backup.backupId(),
-                        backup.createdAt(),
-                        backup.clusterId(),
-                        store.unauthenticated().contains(backup.backupId())
-                            ? ", not authenticated"
-                            : ""))
+        .map(backup ->
+            "\n  %s of %s, cluster %s%s"
+                .formatted(
+                    backup.backupId(),
+                    backup.createdAt(),
+                    backup.clusterId(),
+                    store.unauthenticated().contains(backup.backupId())
+                        ? ", not authenticated"
+                        : ""))
         .collect(Collectors.joining());
   }
 
@@ -205,10 +203,8 @@ record Rebuild(
         store.clusterBackups().stream()
             .filter(backup -> backup.upload() == null)
             .map(BackupInfo::backupId)
-            .anyMatch(
-                id ->
-                    !store.underRetiredKeys().contains(id)
-                        && !store.unauthenticated().contains(id));
+            .anyMatch(id ->
+                !store.underRetiredKeys().contains(id) && !store.unauthenticated().contains(id));
     return hasCurrent ? store.underRetiredKeys() : List.of();
   }
 
@@ -217,18 +213,16 @@ record Rebuild(
     BackupInfo chosen =
         store.clusterBackups().stream()
             .filter(backup -> !backup.clusterId().equals(newClusterId))
-            .filter(
-                backup ->
-                    namedBackup == null
-                        ? backup.upload() == null && !passedOver.contains(backup.backupId())
-                        : backup.backupId().equals(namedBackup))
+            .filter(backup ->
+                namedBackup == null
+                    ? backup.upload() == null && !passedOver.contains(backup.backupId())
+                    : backup.backupId().equals(namedBackup))
             .max(Comparator.comparing(backup -> Instant.parse(backup.createdAt())))
-            .orElseThrow(
-                () ->
-                    CliException.notFound(
-                        "the store has no cluster backup%s; if the store has moved, give --backup-store, and if it is lost, give a downloaded backup as --backup ./FILE"
-                                .formatted(namedBackup == null ? "" : " " + namedBackup)
-                            + newestBackups(store)));
+            .orElseThrow(() ->
+                CliException.notFound(
+                    "the store has no cluster backup%s; if the store has moved, give --backup-store, and if it is lost, give a downloaded backup as --backup ./FILE"
+                            .formatted(namedBackup == null ? "" : " " + namedBackup)
+                        + newestBackups(store)));
     if (namedBackup == null && !chosen.clusterId().equals(file.clusterId())) {
       throw CliException.conflict(
           ("the store's newest backup, %s, is of another cluster than the recovery file. If that cluster was rebuilt from this one, add --backup %1$s."

@@ -147,11 +147,10 @@ record RotationRequest(
   private boolean mayHaveFirstPassword(List<MachineRecord> all) {
     long firstMs = all.stream().mapToLong(MachineRecord::getJoinedAtMs).min().orElse(0);
     return options.expels().stream()
-        .anyMatch(
-            name ->
-                find(name, all)
-                    .map(each -> each.getHadRecoveryFile() || each.getJoinedAtMs() == firstMs)
-                    .orElse(true));
+        .anyMatch(name ->
+            find(name, all)
+                .map(each -> each.getHadRecoveryFile() || each.getJoinedAtMs() == firstMs)
+                .orElse(true));
   }
 
   private RotateSecrets request(RotationPlan plan, boolean isDryRun) {

@@ -41,12 +41,11 @@ record ServerConfigs(MachineFiles files, Machine machine) {
           "node.env",
           SharedFile.ENVIRONMENT.stream()
               .filter(shared::containsEnvironment)
-              .map(
-                  name ->
-                      name
-                          + "=\""
-                          + shared.getEnvironmentOrThrow(name).replaceAll("[\"\\\\`$]", "\\\\$0")
-                          + "\"\n")
+              .map(name ->
+                  name
+                      + "=\""
+                      + shared.getEnvironmentOrThrow(name).replaceAll("[\"\\\\`$]", "\\\\$0")
+                      + "\"\n")
               .collect(Collectors.joining()));
     }
   }
@@ -141,22 +140,21 @@ record ServerConfigs(MachineFiles files, Machine machine) {
   static String yaml(Map<String, ?> settings) {
     StringBuilder text = new StringBuilder();
     Set<List<String>> sections = new HashSet<>();
-    settings.forEach(
-        (key, value) -> {
-          List<String> path = List.of(key.split("\\.", -1));
-          for (int depth = 0; depth < path.size(); depth++) {
-            String line = "  ".repeat(depth) + path.get(depth) + ":";
-            if (depth == path.size() - 1) {
-              text.append(line)
-                  .append(' ')
-                  .append(scalar(value))
-                  .append(MARKED_KEYS.contains(key) ? MARK : "")
-                  .append('\n');
-            } else if (sections.add(path.subList(0, depth + 1))) {
-              text.append(line).append('\n');
-            }
-          }
-        });
+    settings.forEach((key, value) -> {
+      List<String> path = List.of(key.split("\\.", -1));
+      for (int depth = 0; depth < path.size(); depth++) {
+        String line = "  ".repeat(depth) + path.get(depth) + ":";
+        if (depth == path.size() - 1) {
+          text.append(line)
+              .append(' ')
+              .append(scalar(value))
+              .append(MARKED_KEYS.contains(key) ? MARK : "")
+              .append('\n');
+        } else if (sections.add(path.subList(0, depth + 1))) {
+          text.append(line).append('\n');
+        }
+      }
+    });
     return text.toString();
   }
 

@@ -88,13 +88,12 @@ record Errors(Shell shell) {
     List<String> all = new ArrayList<>();
     command
         .getSubcommands()
-        .forEach(
-            (subcommand, line) -> {
-              if (subcommand.equals(name)) {
-                all.add(line.getCommandSpec().qualifiedName());
-              }
-              all.addAll(named(line, name));
-            });
+        .forEach((subcommand, line) -> {
+          if (subcommand.equals(name)) {
+            all.add(line.getCommandSpec().qualifiedName());
+          }
+          all.addAll(named(line, name));
+        });
     return all;
   }
 

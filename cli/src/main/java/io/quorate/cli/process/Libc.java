@@ -39,10 +39,9 @@ final class Libc {
             .filter(Objects::nonNull)
             .filter(Libc::canHoldLibrary)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "no directory is both writable and executable; set TMPDIR to one")));
+            .orElseThrow(() ->
+                new IOException(
+                    "no directory is both writable and executable; set TMPDIR to one")));
     // Without this property, JNA runs ldconfig.
     System.setProperty("jna.platform.library.path", "");
     try {

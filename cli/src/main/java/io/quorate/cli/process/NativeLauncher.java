@@ -68,11 +68,10 @@ record NativeLauncher(Libc libc, CallerState caller) {
     try (Memory actions = new Memory(STRUCTURE_BYTES);
         Memory attributes = new Memory(STRUCTURE_BYTES)) {
       libc.call("posix_spawn_file_actions_init", actions);
-      detachedInput.ifPresent(
-          input -> {
-            libc.call("posix_spawn_file_actions_adddup2", actions, input, 0);
-            libc.call("posix_spawn_file_actions_adddup2", actions, 2, 1);
-          });
+      detachedInput.ifPresent(input -> {
+        libc.call("posix_spawn_file_actions_adddup2", actions, input, 0);
+        libc.call("posix_spawn_file_actions_adddup2", actions, 2, 1);
+      });
       closed.forEach(number -> libc.call("posix_spawn_file_actions_addclose", actions, number));
       libc.call("posix_spawnattr_init", attributes);
       libc.call("posix_spawnattr_setsigmask", attributes, LinuxSignals.sigset(0));

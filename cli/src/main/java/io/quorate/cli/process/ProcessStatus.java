@@ -20,13 +20,12 @@ record ProcessStatus(boolean isZombie, long parent, long session, long startTick
     return read(pid, "stat")
         .filter(line -> line.contains(") "))
         .map(line -> line.substring(line.lastIndexOf(") ") + 2).split(" ", -1))
-        .map(
-            fields ->
-                new ProcessStatus(
-                    fields[0].equals("Z") && Long.parseLong(fields[17]) <= 1,
-                    Long.parseLong(fields[1]),
-                    Long.parseLong(fields[3]),
-                    Long.parseLong(fields[19])));
+        .map(fields ->
+            new ProcessStatus(
+                fields[0].equals("Z") && Long.parseLong(fields[17]) <= 1,
+                Long.parseLong(fields[1]),
+                Long.parseLong(fields[3]),
+                Long.parseLong(fields[19])));
   }
 
   static boolean hasVariable(long pid, String entry) {

@@ -122,11 +122,10 @@ final class ProcessTree {
   private boolean isOrphan(ProcessHandle process) {
     long pid = process.pid();
     return ProcessStatus.of(pid)
-        .filter(
-            status ->
-                status.session() == session
-                    && (isAdopted.test(pid, status)
-                        || ProcessStatus.hasVariable(pid, marker(runId) + "=1")))
+        .filter(status ->
+            status.session() == session
+                && (isAdopted.test(pid, status)
+                    || ProcessStatus.hasVariable(pid, marker(runId) + "=1")))
         .isPresent();
   }
 }

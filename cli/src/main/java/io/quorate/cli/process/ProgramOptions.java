@@ -23,9 +23,7 @@ public final class ProgramOptions {
   public void warnIfLimited(Shell shell) {
     OwnProcess.limitation()
         .filter(reason -> isTransparent)
-        .ifPresent(
-            reason ->
-                shell.say(
-                    "warning: --transparent passes no signals or descriptors here: " + reason));
+        .ifPresent(reason ->
+            shell.say("warning: --transparent passes no signals or descriptors here: " + reason));
   }
 }

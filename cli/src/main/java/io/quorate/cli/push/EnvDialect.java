@@ -83,11 +83,10 @@ enum EnvDialect {
   private String unescaped(String text, String known) {
     return ESCAPE
         .matcher(text)
-        .replaceAll(
-            escape ->
-                known.indexOf(escape.group(1).charAt(0)) < 0
-                    ? "$0"
-                    : Matcher.quoteReplacement(meaning(escape.group(1))));
+        .replaceAll(escape ->
+            known.indexOf(escape.group(1).charAt(0)) < 0
+                ? "$0"
+                : Matcher.quoteReplacement(meaning(escape.group(1))));
   }
 
   private String meaning(String escape) {

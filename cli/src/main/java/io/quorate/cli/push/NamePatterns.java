@@ -55,15 +55,14 @@ final class NamePatterns {
         + TOKEN
             .matcher(path.replaceFirst("^\\.?/", ""))
             .results()
-            .map(
-                token ->
-                    switch (token.group()) {
-                      case "**/" -> "(?:.*/)?";
-                      case "**" -> ".*";
-                      case "*" -> "[^/]*";
-                      case "?" -> "[^/]";
-                      default -> Pattern.quote(token.group());
-                    })
+            .map(token ->
+                switch (token.group()) {
+                  case "**/" -> "(?:.*/)?";
+                  case "**" -> ".*";
+                  case "*" -> "[^/]*";
+                  case "?" -> "[^/]";
+                  default -> Pattern.quote(token.group());
+                })
             .collect(Collectors.joining());
   }
 

@@ -164,17 +164,14 @@ public final class PushCommand extends ResultCommand {
   private void awaitDelivery(PushPlan plan, String advice) throws InterruptedException {
     try {
       delivery()
-          .await(
-              values ->
-                  plan.desired().values().entrySet().stream()
-                          .allMatch(
-                              file ->
-                                  Arrays.equals(
-                                      file.getValue(),
-                                      values.get(relative(file.getKey().toByteArray()))))
-                      && plan.changes().stream()
-                          .filter(PushChange::isDeletion)
-                          .noneMatch(change -> values.containsKey(relative(change.key()))));
+          .await(values ->
+              plan.desired().values().entrySet().stream()
+                      .allMatch(file ->
+                          Arrays.equals(
+                              file.getValue(), values.get(relative(file.getKey().toByteArray()))))
+                  && plan.changes().stream()
+                      .filter(PushChange::isDeletion)
+                      .noneMatch(change -> values.containsKey(relative(change.key()))));
     } catch (CliException e) {
       // After a conflict, the undo would also remove somebody else's change.
       throw e.exitCode() == ExitCode.CONFLICT

@@ -52,14 +52,12 @@ final class PushPlan {
     stored.forEachRemaining(row -> compare(row, differences));
     desired
         .values()
-        .forEach(
-            (key, value) -> {
-              if (!revisions.containsKey(key)) {
-                changes.add(
-                    new PushChange(
-                        key.toByteArray(), value, 0, 0, differences.of(new byte[0], value)));
-              }
-            });
+        .forEach((key, value) -> {
+          if (!revisions.containsKey(key)) {
+            changes.add(
+                new PushChange(key.toByteArray(), value, 0, 0, differences.of(new byte[0], value)));
+          }
+        });
     // Deletions come last, so that an interrupted push loses no renamed file.
     changes.sort(
         Comparator.comparing(PushChange::isDeletion)
@@ -108,17 +106,16 @@ final class PushPlan {
   /** Fails if a later scan shows that a managed key was written, created or deleted. */
   void requireCurrent(Iterator<KeyValue> stored) {
     Map<ByteString, Long> expected = new HashMap<>(revisions);
-    stored.forEachRemaining(
-        row -> {
-          ByteString key = ByteString.copyFrom(row.key());
-          if (manages(key, row) && !Objects.equals(expected.remove(key), row.modRevision())) {
-            throw outdated(
-                key,
-                "written"
-                    + RecordFormatter.modification(
-                        row.modifiedAt().orElse(null), row.modifiedBy().orElse(null)));
-          }
-        });
+    stored.forEachRemaining(row -> {
+      ByteString key = ByteString.copyFrom(row.key());
+      if (manages(key, row) && !Objects.equals(expected.remove(key), row.modRevision())) {
+        throw outdated(
+            key,
+            "written"
+                + RecordFormatter.modification(
+                    row.modifiedAt().orElse(null), row.modifiedBy().orElse(null)));
+      }
+    });
     if (!expected.isEmpty()) {
       throw outdated(expected.keySet().iterator().next(), "deleted or given an expiry");
     }

@@ -195,12 +195,11 @@ final class PushSource {
     SourceFormat its =
         Optional.ofNullable(format)
             .or(() -> SourceFormat.of(input))
-            .orElseThrow(
-                () ->
-                    CliException.usage(
-                        "the format of "
-                            + file
-                            + " is unknown; give --format, or store it as one key with `quorate kv put`"));
+            .orElseThrow(() ->
+                CliException.usage(
+                    "the format of "
+                        + file
+                        + " is unknown; give --format, or store it as one key with `quorate kv put`"));
     if (bytes.length > MAX_FILE_BYTES) {
       throw CliException.error(
           file + " is larger than " + Units.bytes(MAX_FILE_BYTES) + "; use `quorate kv import`");
@@ -243,27 +242,24 @@ final class PushSource {
   private static void flatten(SourceNode parent, String folder, DesiredKeys keys) {
     parent
         .children()
-        .forEach(
-            (name, node) -> {
-              if (name.isEmpty()
-                  || name.matches("(?s)\\h.*|.*\\h|.*[\\p{Cc}\\x{200b}\\x{feff}].*")) {
-                throw node.line()
-                    .error(
-                        "the name is empty, or has an invisible character such as a no-break space");
-              }
-              if (node.json().isPojo()) {
-                throw node.line()
-                    .error("a key can't store a YAML tag; quote a value that begins with !");
-              }
-              if (!UTF_8.newEncoder().canEncode(name + "=" + node.text())) {
-                throw node.line().error("an escape gives half of a Unicode surrogate pair");
-              }
-              String path = folder + Normalizer.normalize(name, Normalizer.Form.NFC);
-              if (node.children().isEmpty()) {
-                keys.add(node.line().toString(), path, node.text().getBytes(UTF_8));
-              } else {
-                flatten(node, path + "/", keys);
-              }
-            });
+        .forEach((name, node) -> {
+          if (name.isEmpty() || name.matches("(?s)\\h.*|.*\\h|.*[\\p{Cc}\\x{200b}\\x{feff}].*")) {
+            throw node.line()
+                .error("the name is empty, or has an invisible character such as a no-break space");
+          }
+          if (node.json().isPojo()) {
+            throw node.line()
+                .error("a key can't store a YAML tag; quote a value that begins with !");
+          }
+          if (!UTF_8.newEncoder().canEncode(name + "=" + node.text())) {
+            throw node.line().error("an escape gives half of a Unicode surrogate pair");
+          }
+          String path = folder + Normalizer.normalize(name, Normalizer.Form.NFC);
+          if (node.children().isEmpty()) {
+            keys.add(node.line().toString(), path, node.text().getBytes(UTF_8));
+          } else {
+            flatten(node, path + "/", keys);
+          }
+        });
   }
 }

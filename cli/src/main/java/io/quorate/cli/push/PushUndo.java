@@ -75,23 +75,21 @@ record PushUndo(QuorateClient client, PushPlan plan) {
     return ExpectedError.emptyIf(
             ErrorCode.PERMISSION_DENIED,
             () -> client.admin().versionRules(client.auth().whoami().tenant()))
-        .filter(
-            rules ->
-                plan.changes().stream().anyMatch(change -> keptVersions(rules, change.key()) < 2))
+        .filter(rules ->
+            plan.changes().stream().anyMatch(change -> keptVersions(rules, change.key()) < 2))
         .isPresent();
   }
 
   private static int keptVersions(List<VersionRuleInfo> rules, byte[] key) {
     return rules.stream()
-        .filter(
-            rule ->
-                Arrays.equals(
-                    rule.prefix(),
-                    0,
-                    rule.prefix().length,
-                    key,
-                    0,
-                    Math.min(key.length, rule.prefix().length)))
+        .filter(rule ->
+            Arrays.equals(
+                rule.prefix(),
+                0,
+                rule.prefix().length,
+                key,
+                0,
+                Math.min(key.length, rule.prefix().length)))
         .max(Comparator.comparingInt(rule -> rule.prefix().length))
         .map(VersionRuleInfo::versions)
         .orElse(0);

@@ -83,12 +83,11 @@ final class YamlSource {
       }
       defaults
           .children()
-          .forEach(
-              (name, value) -> {
-                if (!object.children().containsKey(name)) {
-                  object.put(name, value);
-                }
-              });
+          .forEach((name, value) -> {
+            if (!object.children().containsKey(name)) {
+              object.put(name, value);
+            }
+          });
     }
     return object;
   }

@@ -71,16 +71,15 @@ public final class ReloadCommand extends ResultCommand {
   private static Stream<String> changes(
       ServerSettings server, String verb, List<SettingChange> changes) {
     return changes.stream()
-        .map(
-            change ->
-                line(
-                    server,
-                    "%s %s from %s to %s"
-                        .formatted(
-                            verb,
-                            change.key(),
-                            text(change.key(), change.before()),
-                            text(change.key(), change.after()))));
+        .map(change ->
+            line(
+                server,
+                "%s %s from %s to %s"
+                    .formatted(
+                        verb,
+                        change.key(),
+                        text(change.key(), change.before()),
+                        text(change.key(), change.after()))));
   }
 
   private static String text(String key, @Nullable String value) {

@@ -137,31 +137,29 @@ public final class SettingsCommand extends ResultCommand {
       }
       values
           .values()
-          .forEach(
-              value ->
-                  names.computeIfAbsent(value, same -> new ArrayList<>()).add(server.server()));
+          .forEach(value ->
+              names.computeIfAbsent(value, same -> new ArrayList<>()).add(server.server()));
     }
     List<SettingRow> rows = new ArrayList<>();
     Map<String, Integer> ranks = new HashMap<>();
-    names.forEach(
-        (value, having) -> {
-          if (value.key().startsWith(prefix) && (value.differs() || !onlyDiffering)) {
-            Entry entry = entries.getOrDefault(value, new Entry(value.key(), ""));
-            SettingRow row =
-                new SettingRow(
-                    value.key(),
-                    value.value(),
-                    having,
-                    value.differs(),
-                    entry.text(),
-                    entry.defaultText(),
-                    entry.changed(),
-                    entry.reloadable(),
-                    entry.meaning());
-            rows.add(row);
-            ranks.merge(row.key(), row.rank(), Math::min);
-          }
-        });
+    names.forEach((value, having) -> {
+      if (value.key().startsWith(prefix) && (value.differs() || !onlyDiffering)) {
+        Entry entry = entries.getOrDefault(value, new Entry(value.key(), ""));
+        SettingRow row =
+            new SettingRow(
+                value.key(),
+                value.value(),
+                having,
+                value.differs(),
+                entry.text(),
+                entry.defaultText(),
+                entry.changed(),
+                entry.reloadable(),
+                entry.meaning());
+        rows.add(row);
+        ranks.merge(row.key(), row.rank(), Math::min);
+      }
+    });
     rows.sort(Comparator.comparing(SettingRow::key));
     // Programs get the rows by key.
     if (printsText()) {

@@ -92,9 +92,8 @@ final class TxnReport {
   private static String outcome(String name, Step step) {
     if (step instanceof Got got) {
       return got.item()
-          .map(
-              item ->
-                  item.value() == null ? "there" : RecordFormatter.shortText(item.requireValue()))
+          .map(item ->
+              item.value() == null ? "there" : RecordFormatter.shortText(item.requireValue()))
           .orElse("absent");
     } else if (step instanceof Deleted deleted) {
       return name.equals("delete")

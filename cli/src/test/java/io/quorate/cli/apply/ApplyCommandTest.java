@@ -63,12 +63,11 @@ final class ApplyCommandTest {
 
   @Test
   void aGrantDoesNotReachATenantThatGotTheNameAfterThePlan() {
-    gateway.beforeRequest(
-        request -> {
-          if (request.endsWith("dry_run=true")) {
-            giveShopTheId(8);
-          }
-        });
+    gateway.beforeRequest(request -> {
+      if (request.endsWith("dry_run=true")) {
+        giveShopTheId(8);
+      }
+    });
 
     Cli.Result result = apply();
 

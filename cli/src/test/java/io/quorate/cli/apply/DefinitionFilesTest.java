@@ -36,17 +36,17 @@ final class DefinitionFilesTest {
     add(
         "a.yaml",
         """
-    ---
-    x-small: &small {shards: 2, quota: {max_bytes: 2 MiB}}
-    tenants:
-    - <<: *small
-      name: 007  # not a number
-      shards: "1"
-      users:
-    ---
-    ---
-    tenants: {name: on}
-    """);
+        ---
+        x-small: &small {shards: 2, quota: {max_bytes: 2 MiB}}
+        tenants:
+        - <<: *small
+          name: 007  # not a number
+          shards: "1"
+          users:
+        ---
+        ---
+        tenants: {name: on}
+        """);
 
     assertThat(files.tenants())
         .extracting(
@@ -61,31 +61,31 @@ final class DefinitionFilesTest {
       quoteCharacter = '`',
       textBlock =
           """
-    qouta: {}                                                | unknown key 'qouta'
-    keep_versions: {versions: 2}                             | either 'prefix' or 'all_keys: true'
-    keep_versions: {prefix: a, versions: 101}                | from 0 to 100
-    name: b                                                  | 'name' is repeated
-    shards: many                                             | 'shards' must be an integer
-    quota: {max_bytes: 1GB}                                  | 1000 or of 1024, so write 1GiB
-    etcd: maybe                                              | 'etcd' must be true or false
-    users: [ann]                                             | 'key: value' in 'users'
-    users: [{roles: owner}]                                  | 'name' is missing
-    users: [{name: a, password: b}]                          | unknown key 'password'
-    roles: [{name: r, grants: [{verbs: read, prefix: }]}]    | 'prefix' has no value
-    roles: {name: r, grants: {verbs: read, start: a, end: }} | 'end' has no value
-    roles: {name: r, grants: {verbs: read, prefix: “a”}}     | typographic quotes
-    roles: [{name: r, grants: [{verbs: read, prefix: !a }]}] | 'prefix' must be a single value
-    roles: [{name: r, grants: [{verbs: read, prefix: ! }]}]  | 'prefix'
-    roles: [{name: r, grants: [{verbs: all, prefix: a}]}]    | one of read, write
-    backup_schedule: {cron: @daily}                          | quote a value that begins with @
-    quota: {max_keys: 1.000}                                 | 'max_keys' must be an integer
-    quota: {max_keys: 1e30}                                  | 'max_keys' must be an integer
-    users: {name: a, username: b}                            | 'name' is repeated
-    roles: {name: r, grants: {verbs: read, all_keys: no}}    | a grant needs either
-    roles: {name: r, grants: {all_keys: true, prefix: a}}    | a grant needs either
-    roles: {name: r, grants: {verbs: read, prefix: {bank}}}  | quote a value that begins with {
-    quota: &loop {<<: *loop}                                 | 'quota'
-    """)
+          qouta: {}                                                | unknown key 'qouta'
+          keep_versions: {versions: 2}                             | either 'prefix' or 'all_keys: true'
+          keep_versions: {prefix: a, versions: 101}                | from 0 to 100
+          name: b                                                  | 'name' is repeated
+          shards: many                                             | 'shards' must be an integer
+          quota: {max_bytes: 1GB}                                  | 1000 or of 1024, so write 1GiB
+          etcd: maybe                                              | 'etcd' must be true or false
+          users: [ann]                                             | 'key: value' in 'users'
+          users: [{roles: owner}]                                  | 'name' is missing
+          users: [{name: a, password: b}]                          | unknown key 'password'
+          roles: [{name: r, grants: [{verbs: read, prefix: }]}]    | 'prefix' has no value
+          roles: {name: r, grants: {verbs: read, start: a, end: }} | 'end' has no value
+          roles: {name: r, grants: {verbs: read, prefix: “a”}}     | typographic quotes
+          roles: [{name: r, grants: [{verbs: read, prefix: !a }]}] | 'prefix' must be a single value
+          roles: [{name: r, grants: [{verbs: read, prefix: ! }]}]  | 'prefix'
+          roles: [{name: r, grants: [{verbs: all, prefix: a}]}]    | one of read, write
+          backup_schedule: {cron: @daily}                          | quote a value that begins with @
+          quota: {max_keys: 1.000}                                 | 'max_keys' must be an integer
+          quota: {max_keys: 1e30}                                  | 'max_keys' must be an integer
+          users: {name: a, username: b}                            | 'name' is repeated
+          roles: {name: r, grants: {verbs: read, all_keys: no}}    | a grant needs either
+          roles: {name: r, grants: {all_keys: true, prefix: a}}    | a grant needs either
+          roles: {name: r, grants: {verbs: read, prefix: {bank}}}  | quote a value that begins with {
+          quota: &loop {<<: *loop}                                 | 'quota'
+          """)
   void anErrorNamesTheFileTheLineAndTheKey(String line, String reason) {
     assertThatThrownBy(() -> add("a.yaml", "tenants:\n- name: a\n  " + line))
         .hasMessageStartingWith("a.yaml, line 3: ")
@@ -148,33 +148,32 @@ final class DefinitionFilesTest {
       quoteCharacter = '§',
       textBlock =
           """
-    §  prefix: {bank}/§        | quote a value that begins with {
-    §  r: [{prefix: {bank}/}]§ | quote a value that begins with {
-    §  shards:\u00a01§         | no-break space
-    §\u00a0\u00a0shards: 1§    | no-break space
-    §  shards\u00a0: 1§        | no-break space
-    §  \u200bshards: 1§        | invisible character
-    §```§                      | code fence
-    §// a note§                | begin a comment with #
-    §<<<<<<< HEAD§             | merge conflict
-    §\tshards: 1§              | indent with spaces
-    §   shards: 1§             | indentation
-    § shards: 1§               | indentation
-    §  shards 1§               | a colon and a space
-    §  shards:1§               | a colon and a space
-    §  cron: */5 * * * *§      | begins with *
-    §  cron: "0 3 * * *§       | is not closed
-    §  quota: {max_keys: 1§    | a { is not closed
-    §  prefix: a: b§           | contains a colon
-    §  prefix: "a\\d"§         | unknown escape
-    §  prefix: a\33b§          | control character U+001B
-    """)
+          §  prefix: {bank}/§        | quote a value that begins with {
+          §  r: [{prefix: {bank}/}]§ | quote a value that begins with {
+          §  shards:\u00a01§         | no-break space
+          §\u00a0\u00a0shards: 1§    | no-break space
+          §  shards\u00a0: 1§        | no-break space
+          §  \u200bshards: 1§        | invisible character
+          §```§                      | code fence
+          §// a note§                | begin a comment with #
+          §<<<<<<< HEAD§             | merge conflict
+          §\tshards: 1§              | indent with spaces
+          §   shards: 1§             | indentation
+          § shards: 1§               | indentation
+          §  shards 1§               | a colon and a space
+          §  shards:1§               | a colon and a space
+          §  cron: */5 * * * *§      | begins with *
+          §  cron: "0 3 * * *§       | is not closed
+          §  quota: {max_keys: 1§    | a { is not closed
+          §  prefix: a: b§           | contains a colon
+          §  prefix: "a\\d"§         | unknown escape
+          §  prefix: a\33b§          | control character U+001B
+          """)
   void aSyntaxErrorHasItsCauseAndItsLine(String line, String cause) {
-    assertThatThrownBy(
-            () ->
-                add(
-                    "a.yaml",
-                    "tenants:\n- name: a\n" + line + "\n  etcd: no\n  history_window: \"1m\"\n"))
+    assertThatThrownBy(() ->
+            add(
+                "a.yaml",
+                "tenants:\n- name: a\n" + line + "\n  etcd: no\n  history_window: \"1m\"\n"))
         .hasMessageStartingWith("a.yaml, line 3: invalid YAML: ")
         .hasMessageContaining(cause);
   }
@@ -200,14 +199,14 @@ final class DefinitionFilesTest {
       quoteCharacter = '`',
       textBlock =
           """
-    quota: {max_bytes: 1.5GiB, max_keys: 1e6}     | 'quota':{'max_bytes':'1536MiB','max_keys':1000000}
-    quota: {max_bytes: 2.5e+3, max_keys: none}    | 'quota':{'max_bytes':2500}
-    rates: none                                   | 'rates':{}
-    history_window: 1h30m                         | 'history_window':'1h30m'
-    backup_schedule: {cron: x, try: true}         | 'backup_schedule':{'cron':'x','trial':true}
-    users: {username: none}                       | 'users':[{'name':'none','roles':[]}]
-    users: {name: u, disabled: no}                | 'users':[{'name':'u','roles':[],'disabled':false}]
-    """)
+          quota: {max_bytes: 1.5GiB, max_keys: 1e6}     | 'quota':{'max_bytes':'1536MiB','max_keys':1000000}
+          quota: {max_bytes: 2.5e+3, max_keys: none}    | 'quota':{'max_bytes':2500}
+          rates: none                                   | 'rates':{}
+          history_window: 1h30m                         | 'history_window':'1h30m'
+          backup_schedule: {cron: x, try: true}         | 'backup_schedule':{'cron':'x','trial':true}
+          users: {username: none}                       | 'users':[{'name':'none','roles':[]}]
+          users: {name: u, disabled: no}                | 'users':[{'name':'u','roles':[],'disabled':false}]
+          """)
   void ordinarySpellingsAreRead(String line, String json) {
     add("a.yaml", "tenants:\n- name: a\n  " + line);
 
@@ -219,14 +218,14 @@ final class DefinitionFilesTest {
     add(
         "a.yaml",
         """
-    tenants:
-    - name: a
-      roles:
-      - {name: star, grants: {verbs: read, prefix: "bills/*"}}
-      - {name: empty, grants: {verbs: read, prefix: ""}}
-      - {name: range, grants: {verbs: read, start: ""}}
-      - {name: all, grants: {verbs: read, all_keys: true}}
-    """);
+        tenants:
+        - name: a
+          roles:
+          - {name: star, grants: {verbs: read, prefix: "bills/*"}}
+          - {name: empty, grants: {verbs: read, prefix: ""}}
+          - {name: range, grants: {verbs: read, start: ""}}
+          - {name: all, grants: {verbs: read, all_keys: true}}
+        """);
 
     assertThat(files.warnings())
         .satisfiesExactly(
@@ -241,10 +240,10 @@ final class DefinitionFilesTest {
     add(
         "a.yaml",
         """
-    tenants:
-    - {name: a, keep_versions: [{prefix: config/, versions: 10}, {all_keys: true, versions: 2}]}
-    - {name: b, keep_versions: [{prefix: config/, versions: 3}, {prefix: x/, versions: 0}]}
-    """);
+        tenants:
+        - {name: a, keep_versions: [{prefix: config/, versions: 10}, {all_keys: true, versions: 2}]}
+        - {name: b, keep_versions: [{prefix: config/, versions: 3}, {prefix: x/, versions: 0}]}
+        """);
 
     assertThat(tenant())
         .isEqualTo(

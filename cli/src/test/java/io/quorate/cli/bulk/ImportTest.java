@@ -116,12 +116,11 @@ class ImportTest {
   @Test
   void aResumedImportSkipsTheAcknowledgedRequestsOfItsWindow() throws IOException {
     Path file = numbered(8_000);
-    gateway.beforeBatch(
-        number -> {
-          if (number == 6) {
-            gateway.refuseNext(ErrorCode.PERMISSION_DENIED);
-          }
-        });
+    gateway.beforeBatch(number -> {
+      if (number == 6) {
+        gateway.refuseNext(ErrorCode.PERMISSION_DENIED);
+      }
+    });
     assertThat(cli.run("kv", "import", file.toString(), "--connections", "1").code()).isEqualTo(4);
     assertThat(gateway.store().size()).isEqualTo(6_000);
     gateway.bulk().expire();
@@ -150,7 +149,8 @@ class ImportTest {
         {"key":"a","value":"1","mod_revision":7,"create_revision":7,"version":1}\r
 
          \s
-        {"value":{"base64":"AAE="},"key":{"base64":"/w=="}}""";
+        {"value":{"base64":"AAE="},"key":{"base64":"/w=="}}\
+        """;
     assertThat(importText(lines).out()).startsWith("imported 2 records");
     assertThat(gateway.store().get(new byte[] {-1}).value()).containsExactly(0, 1);
   }
@@ -283,11 +283,10 @@ class ImportTest {
   @Test
   void troubleThatPassesIsRetried() throws IOException {
     AtomicInteger refused = new AtomicInteger();
-    gateway.refuseKeys(
-        key ->
-            key.endsWith("7") && refused.incrementAndGet() <= 150
-                ? (refused.get() % 2 == 0 ? ErrorCode.NOT_LEADER : ErrorCode.OUTCOME_UNKNOWN)
-                : null);
+    gateway.refuseKeys(key ->
+        key.endsWith("7") && refused.incrementAndGet() <= 150
+            ? (refused.get() % 2 == 0 ? ErrorCode.NOT_LEADER : ErrorCode.OUTCOME_UNKNOWN)
+            : null);
     gateway
         .refuseNext(ErrorCode.TOO_MANY_REQUESTS)
         .refuseNext(ErrorCode.OUTCOME_UNKNOWN)

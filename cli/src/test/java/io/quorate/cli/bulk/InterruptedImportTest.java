@@ -74,15 +74,14 @@ class InterruptedImportTest {
   /** Starts an import that can't finish before it has ended; returns when so many batches came. */
   private Process importUntil(int batches) throws IOException, InterruptedException {
     CountDownLatch enough = new CountDownLatch(batches);
-    gateway.beforeBatch(
-        number -> {
-          enough.countDown();
-          if (number <= batches) {
-            pause(60);
-          } else {
-            await(ended);
-          }
-        });
+    gateway.beforeBatch(number -> {
+      enough.countDown();
+      if (number <= batches) {
+        pause(60);
+      } else {
+        await(ended);
+      }
+    });
     ProcessBuilder command = cli.process("kv", "import", file.toString());
     // Background jobs of a shell ignore SIGINT, and so do their children.
     command.command().addAll(0, List.of("env", "--default-signal=INT"));

@@ -61,14 +61,13 @@ public final class FakeBulk {
     }
     shardCounts.add(blocks.size());
     ArrayNode rejected = FakeGateway.JSON.createArrayNode();
-    blocks.forEach(
-        (shard, block) -> {
-          if (block.stream().map(FakeBulk::keyText).anyMatch(isRefused)) {
-            block.forEach(put -> rejected.add(put.index()));
-          } else if (applied.add(idempotencyKey + "/" + shard)) {
-            block.forEach(this::apply);
-          }
-        });
+    blocks.forEach((shard, block) -> {
+      if (block.stream().map(FakeBulk::keyText).anyMatch(isRefused)) {
+        block.forEach(put -> rejected.add(put.index()));
+      } else if (applied.add(idempotencyKey + "/" + shard)) {
+        block.forEach(this::apply);
+      }
+    });
     ObjectNode result = FakeGateway.JSON.createObjectNode();
     result.put("written", puts.size() - rejected.size()).put("skipped", 0);
     ArrayNode rejections = result.putArray("rejected");

@@ -51,16 +51,15 @@ final class FakeQueues {
   private ObjectNode listed() {
     ObjectNode list = FakeGateway.JSON.createObjectNode();
     var items = list.putArray("items");
-    queues.forEach(
-        (path, queue) -> {
-          queue.removeIf(place -> !leases.has(place.lease()));
-          if (path.startsWith("/v1/locks/") && !queue.isEmpty()) {
-            items.add(
-                shown(queue, true)
-                    .put("name", path.substring("/v1/locks/".length()))
-                    .put("waiting", queue.size() - 1));
-          }
-        });
+    queues.forEach((path, queue) -> {
+      queue.removeIf(place -> !leases.has(place.lease()));
+      if (path.startsWith("/v1/locks/") && !queue.isEmpty()) {
+        items.add(
+            shown(queue, true)
+                .put("name", path.substring("/v1/locks/".length()))
+                .put("waiting", queue.size() - 1));
+      }
+    });
     return list;
   }
 

@@ -20,21 +20,20 @@ final class FakeTransactions {
   }
 
   ObjectNode commit(JsonNode request) {
-    return store.atomically(
-        revision -> {
-          boolean succeeded = true;
-          for (JsonNode compare : request.path("compare")) {
-            succeeded &= holds(compare);
-          }
-          ObjectNode answer = FakeGateway.JSON.createObjectNode();
-          answer.put("succeeded", succeeded).put("revision", revision);
-          ArrayNode results = answer.putArray("results");
-          for (JsonNode operation : request.path(succeeded ? "success" : "failure")) {
-            String name = operation.fieldNames().next();
-            results.addObject().set(name, result(name, operation.path(name)));
-          }
-          return answer;
-        });
+    return store.atomically(revision -> {
+      boolean succeeded = true;
+      for (JsonNode compare : request.path("compare")) {
+        succeeded &= holds(compare);
+      }
+      ObjectNode answer = FakeGateway.JSON.createObjectNode();
+      answer.put("succeeded", succeeded).put("revision", revision);
+      ArrayNode results = answer.putArray("results");
+      for (JsonNode operation : request.path(succeeded ? "success" : "failure")) {
+        String name = operation.fieldNames().next();
+        results.addObject().set(name, result(name, operation.path(name)));
+      }
+      return answer;
+    });
   }
 
   long increment(byte[] key, long by) {
@@ -64,10 +63,9 @@ final class FakeTransactions {
       byte[] end = FakeStore.bytes(compare.path("end"));
       return RangeDigest.parse(compare.path("digest").asText())
           == store.all().stream()
-              .filter(
-                  row ->
-                      Arrays.compareUnsigned(row.key(), start) >= 0
-                          && Arrays.compareUnsigned(row.key(), end) < 0)
+              .filter(row ->
+                  Arrays.compareUnsigned(row.key(), start) >= 0
+                      && Arrays.compareUnsigned(row.key(), end) < 0)
               .mapToLong(row -> RangeDigest.of(row.key(), row.modRevision()))
               .sum();
     }

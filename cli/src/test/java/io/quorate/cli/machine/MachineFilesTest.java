@@ -110,13 +110,12 @@ final class MachineFilesTest {
   void aCertificateOfAnUntrustedAuthorityIsNotInstalled() throws IOException {
     String before = files.read("node.pem");
 
-    assertThatThrownBy(
-            () ->
-                certificates.issue(
-                    ServerKind.NODE,
-                    new MachineAuthority(Signer.authority(LIFETIME)),
-                    List.of(),
-                    LIFETIME))
+    assertThatThrownBy(() ->
+            certificates.issue(
+                ServerKind.NODE,
+                new MachineAuthority(Signer.authority(LIFETIME)),
+                List.of(),
+                LIFETIME))
         .hasMessageContaining("was not installed");
     assertThat(files.read("node.pem")).isEqualTo(before);
   }
@@ -311,10 +310,9 @@ final class MachineFilesTest {
             Map.of("rebuilt", new StoreSummary.Servers(0, List.of(), "00ff")),
             Map.of("old", List.of("rebuilt")));
 
-    assertThatThrownBy(
-            () ->
-                new Rebuild(shell, file, null, null, false, false)
-                    .requireOldStopped(store, file.shared(), () -> store))
+    assertThatThrownBy(() ->
+            new Rebuild(shell, file, null, null, false, false)
+                .requireOldStopped(store, file.shared(), () -> store))
         .hasMessageContaining("cluster rebuilt has used the backup key 00ff");
   }
 
@@ -339,10 +337,9 @@ final class MachineFilesTest {
         new Rebuild(shell, file, "./a", null, false, true)
             .configure(file.shared(), Optional.empty());
 
-    assertThatThrownBy(
-            () ->
-                new Rebuild(shell, file, "./a", null, false, false)
-                    .configure(begun, Optional.of(begun)))
+    assertThatThrownBy(() ->
+            new Rebuild(shell, file, "./a", null, false, false)
+                .configure(begun, Optional.of(begun)))
         .hasMessageContaining("has begun with --rehearse");
   }
 
@@ -443,10 +440,9 @@ final class MachineFilesTest {
 
   @Test
   void aWrongClockStopsAJoin() {
-    assertThatThrownBy(
-            () ->
-                new Preflight(shell, files)
-                    .checkCluster(MACHINE, MachineReply.getDefaultInstance(), 7_000, true))
+    assertThatThrownBy(() ->
+            new Preflight(shell, files)
+                .checkCluster(MACHINE, MachineReply.getDefaultInstance(), 7_000, true))
         .hasMessageContaining("by 7 seconds");
   }
 }

@@ -179,12 +179,11 @@ class ConventionsTest {
   void aSignInWithoutAResponseIsNoUnknownWrite() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<Integer> hangsUp =
-          new FutureTask<>(
-              () -> {
-                try (Socket client = server.accept()) {
-                  return client.getInputStream().read();
-                }
-              });
+          new FutureTask<>(() -> {
+            try (Socket client = server.accept()) {
+              return client.getInputStream().read();
+            }
+          });
       new Thread(hangsUp).start();
 
       Cli.Result result =

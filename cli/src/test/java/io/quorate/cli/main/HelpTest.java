@@ -31,9 +31,8 @@ class HelpTest {
     all.add(path);
     command
         .getSubcommands()
-        .forEach(
-            (name, sub) ->
-                collect(sub, Stream.concat(path.stream(), Stream.of(name)).toList(), all));
+        .forEach((name, sub) ->
+            collect(sub, Stream.concat(path.stream(), Stream.of(name)).toList(), all));
   }
 
   @ParameterizedTest

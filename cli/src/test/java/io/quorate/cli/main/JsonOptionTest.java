@@ -94,10 +94,9 @@ final class JsonOptionTest {
   /** The names of the matching commands that do something, also of those with subcommands. */
   private static List<String> commands(Predicate<CommandSpec> filter) {
     return tree(QuorateCli.commandLine(Shell.ofProcess()))
-        .filter(
-            spec ->
-                Stream.of(Method.class, Runnable.class, Callable.class)
-                    .anyMatch(type -> type.isInstance(spec.userObject())))
+        .filter(spec ->
+            Stream.of(Method.class, Runnable.class, Callable.class)
+                .anyMatch(type -> type.isInstance(spec.userObject())))
         .filter(filter)
         .map(spec -> spec.qualifiedName().substring("quorate ".length()))
         .toList();

@@ -34,13 +34,12 @@ class PackagesTest {
     do {
       imports.keySet().removeAll(free);
       free.clear();
-      imports.forEach(
-          (name, imported) -> {
-            imported.retainAll(imports.keySet());
-            if (imported.isEmpty()) {
-              free.add(name);
-            }
-          });
+      imports.forEach((name, imported) -> {
+        imported.retainAll(imports.keySet());
+        if (imported.isEmpty()) {
+          free.add(name);
+        }
+      });
     } while (!free.isEmpty());
     assertThat(imports).isEmpty();
   }

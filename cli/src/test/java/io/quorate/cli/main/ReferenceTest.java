@@ -52,13 +52,11 @@ final class ReferenceTest {
     List<OptionSpec> own =
         spec.options().stream()
             .filter(option -> !option.hidden())
-            .filter(
-                option ->
-                    spec.name().equals("whoami")
-                        || common.stream()
-                            .noneMatch(
-                                shared ->
-                                    Arrays.equals(shared.description(), option.description())))
+            .filter(option ->
+                spec.name().equals("whoami")
+                    || common.stream()
+                        .noneMatch(
+                            shared -> Arrays.equals(shared.description(), option.description())))
             .toList();
     command
         .getHelpSectionMap()

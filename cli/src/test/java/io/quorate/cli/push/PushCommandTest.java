@@ -45,12 +45,11 @@ class PushCommandTest {
   }
 
   private void before(String request, Runnable action) {
-    gateway.beforeRequest(
-        sent -> {
-          if (sent.contains(request)) {
-            action.run();
-          }
-        });
+    gateway.beforeRequest(sent -> {
+      if (sent.contains(request)) {
+        action.run();
+      }
+    });
   }
 
   @Test

@@ -32,7 +32,8 @@ class TxnTextTest {
             {'key':'a','op':'>','mod_revision':5},\
             {'key':'a','op':'>=','lease':9223372036854775807},\
             {'key':'a','exists':true},{'key':'b','exists':false},{'key':'c','exists':true}],\
-            'success':[],'failure':[]}""");
+            'success':[],'failure':[]}\
+            """);
   }
 
   @Test
@@ -42,7 +43,8 @@ class TxnTextTest {
             """
             {'compare':[{'key':'a','op':'>=','number':-10},{'start':'','end':'','op':'<','count':3},\
             {'start':'a','end':'b','op':'!=','digest':'00000000000000ff'}],\
-            'success':[],'failure':[]}""");
+            'success':[],'failure':[]}\
+            """);
   }
 
   @Test
@@ -69,7 +71,8 @@ class TxnTextTest {
             {'delete':{'key':'a'}},{'delete':{'key':'a'}},{'increment':{'key':'n','by':1}},\
             {'increment':{'key':'n','by':-5}},{'append':{'key':'log','value':'one; '}}],\
             'failure':[{'delete_range':{'prefix':'tmp/'}},{'delete_range':{'prefix':'tmp/'}},\
-            {'delete':{'key':'--prefix'}}]}""");
+            {'delete':{'key':'--prefix'}}]}\
+            """);
   }
 
   @Test

@@ -104,9 +104,8 @@ record BeanCopy(ConfigurationPropertyName prefix, Object bean, Object copy) {
     return Stream.of(AutoCloseable.class, DisposableBean.class, Lifecycle.class)
             .anyMatch(owner -> owner.isAssignableFrom(type))
         || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
-            .anyMatch(
-                method ->
-                    AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy"));
+            .anyMatch(method ->
+                AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy"));
   }
 
   /** A copy's constructor or setters would write these fields for the whole application. */

@@ -49,10 +49,9 @@ record ConfigChange(Map<ConfigFolder, FolderState> before, Map<ConfigFolder, Fol
   /** Includes the properties that become empty, since Spring binds an empty number as nothing. */
   List<String> removedKeys() {
     return after.entrySet().stream()
-        .flatMap(
-            next ->
-                keys(next.getKey()).stream()
-                    .filter(key -> next.getValue().properties().getOrDefault(key, "").equals("")))
+        .flatMap(next ->
+            keys(next.getKey()).stream()
+                .filter(key -> next.getValue().properties().getOrDefault(key, "").equals("")))
         .toList();
   }
 }

@@ -186,12 +186,11 @@ final class EnvironmentUpdater implements SmartLifecycle {
   /** Returns why folders, by their prefixes, or beans are not current. */
   Map<String, String> problems() {
     Map<String, String> problems = new TreeMap<>();
-    applied.forEach(
-        (folder, state) -> {
-          if (!state.isLoaded()) {
-            problems.put(folder.prefix(), "not loaded");
-          }
-        });
+    applied.forEach((folder, state) -> {
+      if (!state.isLoaded()) {
+        problems.put(folder.prefix(), "not loaded");
+      }
+    });
     problems.putAll(rejections);
     Set<String> failures = applier.lastingFailures();
     if (!failures.isEmpty()) {

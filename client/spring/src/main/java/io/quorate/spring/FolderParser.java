@@ -86,10 +86,9 @@ record FolderParser(
     document.keySet().forEach(name -> replaced.add(root(name)));
     properties
         .keySet()
-        .removeIf(
-            name ->
-                replaced.contains(root(name))
-                    || replaced.contains(root(name.replaceFirst("\\[\\d+]", "[0]"))));
+        .removeIf(name ->
+            replaced.contains(root(name))
+                || replaced.contains(root(name.replaceFirst("\\[\\d+]", "[0]"))));
     properties.putAll(document);
   }
 
@@ -100,15 +99,13 @@ record FolderParser(
 
   private boolean isActive(String key, Map<String, Object> document) {
     List<String> expressions = new ArrayList<>();
-    document.forEach(
-        (name, value) -> {
-          if (name.startsWith(ACTIVATE + "on-profile")) {
-            Collections.addAll(
-                expressions, StringUtils.tokenizeToStringArray(value.toString(), ","));
-          } else if (name.startsWith(ACTIVATE)) {
-            throw new InvalidDocumentException(key, name + " is not supported; use on-profile");
-          }
-        });
+    document.forEach((name, value) -> {
+      if (name.startsWith(ACTIVATE + "on-profile")) {
+        Collections.addAll(expressions, StringUtils.tokenizeToStringArray(value.toString(), ","));
+      } else if (name.startsWith(ACTIVATE)) {
+        throw new InvalidDocumentException(key, name + " is not supported; use on-profile");
+      }
+    });
     try {
       return expressions.isEmpty()
           || Profiles.of(expressions.toArray(String[]::new)).matches(profiles::contains);

@@ -23,11 +23,9 @@ record FolderState(
   Set<String> differencesFrom(FolderState other) {
     Set<String> names = new TreeSet<>(properties.keySet());
     names.addAll(other.properties.keySet());
-    names.removeIf(
-        name ->
-            Objects.deepEquals(properties.get(name), other.properties.get(name))
-                && profileProperties.containsKey(name)
-                    == other.profileProperties.containsKey(name));
+    names.removeIf(name ->
+        Objects.deepEquals(properties.get(name), other.properties.get(name))
+            && profileProperties.containsKey(name) == other.profileProperties.containsKey(name));
     return names;
   }
 

@@ -23,10 +23,9 @@ final class FormatWarnings {
         };
     return keys.entrySet().stream()
         .filter(key -> KeyProperties.isProperty(key.getKey()))
-        .flatMap(
-            key ->
-                Stream.ofNullable(warning(parser, key.getKey(), key.getValue(), isIgnored))
-                    .map(warning -> warning + " key=" + key.getValue().keyText()))
+        .flatMap(key ->
+            Stream.ofNullable(warning(parser, key.getKey(), key.getValue(), isIgnored))
+                .map(warning -> warning + " key=" + key.getValue().keyText()))
         .limit(MAX_WARNINGS)
         .toList();
   }

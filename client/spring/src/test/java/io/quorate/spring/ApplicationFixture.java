@@ -66,10 +66,9 @@ abstract class ApplicationFixture {
       if (context != null) {
         context.close();
       }
-      await(
-          () ->
-              Thread.getAllStackTraces().keySet().stream()
-                  .noneMatch(thread -> thread.getName().matches("quorate-(config|live-map)")));
+      await(() ->
+          Thread.getAllStackTraces().keySet().stream()
+              .noneMatch(thread -> thread.getName().matches("quorate-(config|live-map)")));
     }
   }
 

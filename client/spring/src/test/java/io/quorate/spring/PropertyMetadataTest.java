@@ -19,11 +19,9 @@ final class PropertyMetadataTest {
     Map<String, String> declared = new TreeMap<>();
     collect("quorate", QuorateProperties.class, declared);
     String guide = Files.readString(Path.of("../../docs/using/SPRING.md"));
-    declared.forEach(
-        (name, value) ->
-            assertThat(guide)
-                .contains(
-                    "| `%s` | %s |".formatted(name, value.isEmpty() ? "–" : "`" + value + "`")));
+    declared.forEach((name, value) ->
+        assertThat(guide)
+            .contains("| `%s` | %s |".formatted(name, value.isEmpty() ? "–" : "`" + value + "`")));
 
     Path file = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
     Map<String, String> described = new TreeMap<>();

@@ -150,13 +150,12 @@ public final class Authorizer {
   /** The parts of a range that a list of locks or elections may scan, in order. */
   public static List<KeyRange> readable(Principal caller, KeyRange range) {
     return caller.data().read().ranges().stream()
-        .map(
-            granted ->
-                new KeyRange(
-                    Arrays.compareUnsigned(granted.start(), range.start()) > 0
-                        ? granted.start()
-                        : range.start(),
-                    granted.endsBefore(range) ? granted.end() : range.end()))
+        .map(granted ->
+            new KeyRange(
+                Arrays.compareUnsigned(granted.start(), range.start()) > 0
+                    ? granted.start()
+                    : range.start(),
+                granted.endsBefore(range) ? granted.end() : range.end()))
         .filter(part -> !part.isEmpty())
         .toList();
   }

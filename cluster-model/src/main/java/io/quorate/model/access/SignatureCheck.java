@@ -19,12 +19,11 @@ record SignatureCheck(PublicKey key, Algorithm algorithm) {
   private static final int MAX_KEYS_PER_THREAD = 256;
 
   private static final ThreadLocal<LoadingCache<SignatureCheck, JWTAuth>> VERIFIERS =
-      ThreadLocal.withInitial(
-          () ->
-              Caffeine.newBuilder()
-                  .maximumSize(MAX_KEYS_PER_THREAD)
-                  .executor(Runnable::run)
-                  .build(SignatureCheck::newVerifier));
+      ThreadLocal.withInitial(() ->
+          Caffeine.newBuilder()
+              .maximumSize(MAX_KEYS_PER_THREAD)
+              .executor(Runnable::run)
+              .build(SignatureCheck::newVerifier));
 
   /** Whether the key's owner has signed a token. The caller checks its claims and times. */
   boolean passes(String token) {

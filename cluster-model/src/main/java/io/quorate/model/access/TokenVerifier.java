@@ -203,10 +203,9 @@ public final class TokenVerifier {
     String keyId = String.valueOf(token.header().get("kid"));
     Principal caller =
         TokenClaims.read(token.claims(), keyId, clusterId(), customRoles, now)
-            .orElseThrow(
-                () ->
-                    rejection(
-                        "invalid token: its claims are not those of a valid access token for this cluster"));
+            .orElseThrow(() ->
+                rejection(
+                    "invalid token: its claims are not those of a valid access token for this cluster"));
     if (revocations.revokes(caller)) {
       throw rejection("the session has ended, or its rights were changed: renew the token");
     }

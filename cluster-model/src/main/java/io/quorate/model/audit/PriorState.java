@@ -65,11 +65,10 @@ public record PriorState(long receivedMs, Map<String, Long> revisions) {
   /** Reads what {@link #addTo} has written; empty for other lines. */
   public static Optional<PriorState> of(AuditRecord line) {
     return detail(line, STARTED_AT)
-        .map(
-            started ->
-                new PriorState(
-                    Instant.parse(started).toEpochMilli() + 1,
-                    detail(line, POSITION).map(Positions::parse).orElse(Map.of())));
+        .map(started ->
+            new PriorState(
+                Instant.parse(started).toEpochMilli() + 1,
+                detail(line, POSITION).map(Positions::parse).orElse(Map.of())));
   }
 
   private static Optional<String> detail(AuditRecord line, String name) {

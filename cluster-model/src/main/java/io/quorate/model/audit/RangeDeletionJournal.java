@@ -162,14 +162,13 @@ public final class RangeDeletionJournal {
       writing =
           writer
               .apply(batch)
-              .onFailure(
-                  error -> {
-                    if (!isRetry) {
-                      LOG.warn(
-                          "range deletions not written to the audit log, retrying error={}",
-                          error.toString());
-                    }
-                  });
+              .onFailure(error -> {
+                if (!isRetry) {
+                  LOG.warn(
+                      "range deletions not written to the audit log, retrying error={}",
+                      error.toString());
+                }
+              });
     }
     return writing;
   }

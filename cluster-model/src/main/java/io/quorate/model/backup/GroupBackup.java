@@ -30,12 +30,11 @@ public record GroupBackup(BackupInfo backup, TenantDirectory current) {
     backup.tenants().stream()
         .filter(this::exists)
         .sorted(Comparator.comparingInt(BackupInfo.Tenant::tenantId))
-        .forEach(
-            tenant ->
-                scope.addAllRanges(
-                    ShardScopes.ranges(
-                        ShardRangeRecord.newBuilder().setTenantId(tenant.tenantId()).build(),
-                        shards(tenant))));
+        .forEach(tenant ->
+            scope.addAllRanges(
+                ShardScopes.ranges(
+                    ShardRangeRecord.newBuilder().setTenantId(tenant.tenantId()).build(),
+                    shards(tenant))));
     return scope.build();
   }
 

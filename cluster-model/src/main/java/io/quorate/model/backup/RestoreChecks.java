@@ -53,10 +53,9 @@ public final class RestoreChecks {
   /** Why a tenant of a backup can't be restored by itself; empty if it can. */
   public static Optional<String> damageOf(BackupInfo.Tenant source) {
     return Optional.ofNullable(source.lostShards())
-        .map(
-            shards ->
-                "tenant %s had lost shards %s when this backup was made; restore one from before the recovery"
-                    .formatted(source.name(), shards));
+        .map(shards ->
+            "tenant %s had lost shards %s when this backup was made; restore one from before the recovery"
+                .formatted(source.name(), shards));
   }
 
   /** Fails unless a backup can be restored over the current keys of a tenant or group. */
@@ -97,13 +96,11 @@ public final class RestoreChecks {
   private static boolean hasCurrent(String tenant, BackupInfo backup, CatalogView catalog) {
     return catalog.getTenantsList().stream()
         .filter(current -> current.getName().equals(tenant))
-        .anyMatch(
-            current ->
-                backup.tenants().stream()
-                    .anyMatch(
-                        before ->
-                            before.tenantId() == current.getTenantId()
-                                && before.shards() == current.getShards()));
+        .anyMatch(current ->
+            backup.tenants().stream()
+                .anyMatch(before ->
+                    before.tenantId() == current.getTenantId()
+                        && before.shards() == current.getShards()));
   }
 
   /**

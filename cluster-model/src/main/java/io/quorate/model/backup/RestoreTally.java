@@ -99,9 +99,8 @@ public final class RestoreTally {
             .addAllPrefixes(matches.prefixes())
             .setIncomplete(incomplete)
             .setFailure(failure);
-    names.forEach(
-        (effect, keys) ->
-            keys.forEach(key -> result.addKeysBuilder().setKey(key).setEffect(effect.text())));
+    names.forEach((effect, keys) ->
+        keys.forEach(key -> result.addKeysBuilder().setKey(key).setEffect(effect.text())));
     return result.build();
   }
 

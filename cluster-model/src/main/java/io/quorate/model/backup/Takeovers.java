@@ -62,13 +62,12 @@ public final class Takeovers {
     Set<String> lineage = new TreeSet<>(clusterIds);
     for (int known = 0; known < lineage.size(); ) {
       known = lineage.size();
-      successors.forEach(
-          (replaced, later) -> {
-            if (lineage.contains(replaced) || later.stream().anyMatch(lineage::contains)) {
-              lineage.add(replaced);
-              lineage.addAll(later);
-            }
-          });
+      successors.forEach((replaced, later) -> {
+        if (lineage.contains(replaced) || later.stream().anyMatch(lineage::contains)) {
+          lineage.add(replaced);
+          lineage.addAll(later);
+        }
+      });
     }
     return lineage;
   }

@@ -94,11 +94,8 @@ public final class TenantDirectory {
     List<Integer> touched = List.copyOf(lists.keySet());
     changed.addAll(touched);
     lists.values().removeIf(List::isEmpty);
-    lists.replaceAll(
-        (id, list) ->
-            list.stream()
-                .sorted(Comparator.comparingInt(ShardRangeRecord::getFirstShard))
-                .toList());
+    lists.replaceAll((id, list) ->
+        list.stream().sorted(Comparator.comparingInt(ShardRangeRecord::getFirstShard)).toList());
     return previous.routes.with(touched, lists);
   }
 

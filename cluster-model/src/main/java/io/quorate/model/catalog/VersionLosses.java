@@ -40,10 +40,8 @@ public final class VersionLosses {
       return tenant;
     }
     List<VersionLoss> losses = new ArrayList<>(tenant.getVersionLossesList());
-    losses.removeIf(
-        loss ->
-            loss.getAtMs() <= nowMs
-                && (digest == LostVersions.ALL_KEYS || loss.getDigest() == digest));
+    losses.removeIf(loss ->
+        loss.getAtMs() <= nowMs && (digest == LostVersions.ALL_KEYS || loss.getDigest() == digest));
     losses.add(VersionLoss.newBuilder().setDigest(digest).setAtMs(nowMs).build());
     losses.sort(Comparator.comparingLong(VersionLoss::getAtMs));
     if (losses.size() > LostVersions.MAX_DIGESTS) {

@@ -18,9 +18,8 @@ public final class VersionRuleRecords {
         ? VersionRules.NONE
         : new VersionRules(
             tenant.getVersionRulesList().stream()
-                .map(
-                    rule ->
-                        new VersionRules.Rule(rule.getPrefix().toByteArray(), rule.getVersions()))
+                .map(rule ->
+                    new VersionRules.Rule(rule.getPrefix().toByteArray(), rule.getVersions()))
                 .toList());
   }
 
@@ -33,12 +32,11 @@ public final class VersionRuleRecords {
 
   public static List<VersionRule> records(List<VersionRuleInfo> rules) {
     return rules.stream()
-        .map(
-            rule ->
-                VersionRule.newBuilder()
-                    .setPrefix(ByteString.copyFrom(rule.prefix()))
-                    .setVersions(rule.versions())
-                    .build())
+        .map(rule ->
+            VersionRule.newBuilder()
+                .setPrefix(ByteString.copyFrom(rule.prefix()))
+                .setVersions(rule.versions())
+                .build())
         .toList();
   }
 

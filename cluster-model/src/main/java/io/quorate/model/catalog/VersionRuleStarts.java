@@ -23,11 +23,10 @@ public final class VersionRuleStarts {
   public static VersionRules since(TenantRecord tenant, long timeMs) {
     return new VersionRules(
         VersionRuleRecords.of(tenant).rules().stream()
-            .map(
-                rule ->
-                    startOf(tenant, ByteString.copyFrom(rule.prefix())) <= timeMs
-                        ? rule
-                        : new VersionRules.Rule(rule.prefix(), 0))
+            .map(rule ->
+                startOf(tenant, ByteString.copyFrom(rule.prefix())) <= timeMs
+                    ? rule
+                    : new VersionRules.Rule(rule.prefix(), 0))
             .toList());
   }
 
@@ -45,12 +44,11 @@ public final class VersionRuleStarts {
     }
     return starts.entrySet().stream()
         .filter(start -> start.getValue() > tenant.getCreatedAtMs())
-        .map(
-            start ->
-                VersionRuleStart.newBuilder()
-                    .setPrefix(start.getKey())
-                    .setAtMs(start.getValue())
-                    .build())
+        .map(start ->
+            VersionRuleStart.newBuilder()
+                .setPrefix(start.getKey())
+                .setAtMs(start.getValue())
+                .build())
         .toList();
   }
 

@@ -36,10 +36,9 @@ public record AuthorityChain(List<X509Certificate> authorities) {
       chain.add(last);
       next =
           bundle.stream()
-              .filter(
-                  parent ->
-                      chain.stream()
-                          .noneMatch(known -> known.getPublicKey().equals(parent.getPublicKey())))
+              .filter(parent ->
+                  chain.stream()
+                      .noneMatch(known -> known.getPublicKey().equals(parent.getPublicKey())))
               .filter(parent -> hasSigned(parent, last))
               .max(BY_EXPIRY);
     }

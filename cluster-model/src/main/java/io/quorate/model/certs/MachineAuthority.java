@@ -35,16 +35,14 @@ public record MachineAuthority(Signer.Signed signer, AuthorityChain chain) {
     try {
       PrivateKey key =
           Pem.privateKey(keyText)
-              .orElseThrow(
-                  () ->
-                      new ConfigException(
-                          "the authority's key is not in PEM form, or has a passphrase"));
+              .orElseThrow(() ->
+                  new ConfigException(
+                      "the authority's key is not in PEM form, or has a passphrase"));
       List<X509Certificate> all = Pem.certificates(bundle.getBytes(UTF_8));
       Optional<X509Certificate> own =
           all.stream()
-              .filter(
-                  certificate ->
-                      certificate.getBasicConstraints() >= 0 || certificate.getVersion() < 3)
+              .filter(certificate ->
+                  certificate.getBasicConstraints() >= 0 || certificate.getVersion() < 3)
               .filter(certificate -> MachineSignatures.isPair(certificate.getPublicKey(), key))
               .max(AuthorityChain.BY_EXPIRY);
       if (own.isPresent()) {

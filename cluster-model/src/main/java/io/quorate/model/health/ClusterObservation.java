@@ -38,11 +38,10 @@ public record ClusterObservation(
       statusOf(nodeId).stream()
           .filter(status -> !isOfAnotherCluster(status))
           .flatMap(status -> status.getReplicasList().stream())
-          .forEach(
-              replica ->
-                  replicas
-                      .computeIfAbsent(replica.getGroupId(), group -> new TreeMap<>())
-                      .put(nodeId, replica));
+          .forEach(replica ->
+              replicas
+                  .computeIfAbsent(replica.getGroupId(), group -> new TreeMap<>())
+                  .put(nodeId, replica));
     }
   }
 
@@ -92,10 +91,8 @@ public record ClusterObservation(
     }
     return answers()
         .filter(status -> !isOfAnotherCluster(status))
-        .filter(
-            status ->
-                status.getConnectedNodesList().contains(nodeId)
-                    || status.containsBrokenLinks(nodeId))
+        .filter(status ->
+            status.getConnectedNodesList().contains(nodeId) || status.containsBrokenLinks(nodeId))
         .map(NodeStatus::getNodeId)
         .sorted()
         .toList();
@@ -106,30 +103,28 @@ public record ClusterObservation(
     ObservedCluster.Builder cluster = ObservedCluster.newBuilder().setAtMs(at.toEpochMilli());
     for (String nodeId : Memberships.nodeIds(catalog)) {
       statusOf(nodeId)
-          .ifPresent(
-              status -> {
-                cluster
-                    .addReachableNodes(nodeId)
-                    .putNodes(
-                        nodeId,
-                        ObservedNode.newBuilder()
-                            .setDiskFreeBytes(status.getDiskFreeBytes())
-                            .setDiskTotalBytes(status.getDiskTotalBytes())
-                            .setStartedAtMs(status.getStartedAtMs())
-                            .putAllJobWork(jobWork(status))
-                            .build());
-                if (isOfAnotherCluster(status)
-                    || status.getFindingsList().stream()
-                        .anyMatch(finding -> REJECTIONS.contains(finding.getCode()))) {
-                  cluster.addRejectedNodes(nodeId);
-                }
-              });
+          .ifPresent(status -> {
+            cluster
+                .addReachableNodes(nodeId)
+                .putNodes(
+                    nodeId,
+                    ObservedNode.newBuilder()
+                        .setDiskFreeBytes(status.getDiskFreeBytes())
+                        .setDiskTotalBytes(status.getDiskTotalBytes())
+                        .setStartedAtMs(status.getStartedAtMs())
+                        .putAllJobWork(jobWork(status))
+                        .build());
+            if (isOfAnotherCluster(status)
+                || status.getFindingsList().stream()
+                    .anyMatch(finding -> REJECTIONS.contains(finding.getCode()))) {
+              cluster.addRejectedNodes(nodeId);
+            }
+          });
     }
     catalog
         .getGroupsList()
-        .forEach(
-            group ->
-                cluster.putGroups(group.getGroupId(), new GroupMembers(group, this).observed()));
+        .forEach(group ->
+            cluster.putGroups(group.getGroupId(), new GroupMembers(group, this).observed()));
     return cluster.build();
   }
 
@@ -142,12 +137,9 @@ public record ClusterObservation(
     Map<Long, Long> work = new HashMap<>();
     status
         .getCopiesList()
-        .forEach(
-            copy ->
-                work.merge(
-                    copy.getJobId(),
-                    copy.getWork() + copy.getKeys() + copy.getBytesDone(),
-                    Long::sum));
+        .forEach(copy ->
+            work.merge(
+                copy.getJobId(), copy.getWork() + copy.getKeys() + copy.getBytesDone(), Long::sum));
     return work;
   }
 }

@@ -222,11 +222,10 @@ public final class GroupMembers {
         && replicas.getOrDefault(member.nodeId(), UNKNOWN).getLeaderId().equals(leader)
         && member.lagEntries() <= SMALL_LAG_ENTRIES
         && ofLeader.getMembersList().stream()
-            .noneMatch(
-                known ->
-                    known.getNodeId().equals(member.nodeId())
-                        && known.hasHasApplied()
-                        && !known.getHasApplied())
+            .noneMatch(known ->
+                known.getNodeId().equals(member.nodeId())
+                    && known.hasHasApplied()
+                    && !known.getHasApplied())
         // The two statuses are from slightly different times.
         && ofLeader.getAppliedIndex() - member.appliedIndex() <= Memberships.MAX_LAG_ENTRIES;
   }

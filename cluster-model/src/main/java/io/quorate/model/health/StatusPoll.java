@@ -31,12 +31,11 @@ public record StatusPoll(
     Map<String, CompletableFuture<NodeAnswer>> pending = new HashMap<>();
     nodeIds.forEach(nodeId -> pending.put(nodeId, poll(nodeId)));
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              Map<String, NodeAnswer> answers = new HashMap<>();
-              pending.forEach((nodeId, answer) -> answers.put(nodeId, answer.join()));
-              return answers;
-            });
+        .thenApply(all -> {
+          Map<String, NodeAnswer> answers = new HashMap<>();
+          pending.forEach((nodeId, answer) -> answers.put(nodeId, answer.join()));
+          return answers;
+        });
   }
 
   private CompletableFuture<NodeAnswer> poll(String nodeId) {
@@ -44,16 +43,13 @@ public record StatusPoll(
     long sentNanos = System.nanoTime();
     return request
         .apply(nodeId)
-        .<NodeAnswer>thenApply(
-            status ->
-                // Another node may have taken over the address.
-                status.getNodeId().equals(nodeId)
-                    ? new NodeAnswer.Answered(
-                        status,
-                        sentAtMs,
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos))
-                    : new NodeAnswer.Silent(
-                        "node " + status.getNodeId() + " replies at its address", true))
+        .<NodeAnswer>thenApply(status ->
+            // Another node may have taken over the address.
+            status.getNodeId().equals(nodeId)
+                ? new NodeAnswer.Answered(
+                    status, sentAtMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos))
+                : new NodeAnswer.Silent(
+                    "node " + status.getNodeId() + " replies at its address", true))
         .exceptionally(failure -> new NodeAnswer.Silent(reason(nodeId, failure)))
         .toCompletableFuture();
   }

@@ -23,15 +23,13 @@ record JoiningReplica(String nodeId, ReplicaStatus own, ReplicaStatus source) {
   static Stream<JoiningReplica> of(GroupRecord group, ClusterObservation observation) {
     GroupMembers members = new GroupMembers(group, observation);
     return Memberships.added(group.getChange()).stream()
-        .map(
-            nodeId -> {
-              ReplicaStatus own = members.replicas().getOrDefault(nodeId, NONE);
-              // A replica of an earlier membership is about to be deleted.
-              boolean isStale =
-                  own.hasJoinedEpoch()
-                      && own.getJoinedEpoch() < group.getJoinedOrDefault(nodeId, 0);
-              return new JoiningReplica(nodeId, isStale ? NONE : own, members.best().orElse(NONE));
-            });
+        .map(nodeId -> {
+          ReplicaStatus own = members.replicas().getOrDefault(nodeId, NONE);
+          // A replica of an earlier membership is about to be deleted.
+          boolean isStale =
+              own.hasJoinedEpoch() && own.getJoinedEpoch() < group.getJoinedOrDefault(nodeId, 0);
+          return new JoiningReplica(nodeId, isStale ? NONE : own, members.best().orElse(NONE));
+        });
   }
 
   /** Whether it has applied nothing yet, or needs a snapshot. */

@@ -86,10 +86,9 @@ public record RestartJob(JobRecord record) implements Job {
     return cluster.groups().stream()
         .filter(group -> group.failuresTolerated() == 0)
         .filter(group -> voters(group).anyMatch(voter -> voter.nodeId().equals(nodeId)))
-        .anyMatch(
-            group ->
-                isChanging(group, cluster)
-                    || voters(group).anyMatch(voter -> !GroupMembers.isFollowing(voter)));
+        .anyMatch(group ->
+            isChanging(group, cluster)
+                || voters(group).anyMatch(voter -> !GroupMembers.isFollowing(voter)));
   }
 
   private static boolean isChanging(GroupInfo group, ObservedJobs cluster) {
@@ -110,12 +109,11 @@ public record RestartJob(JobRecord record) implements Job {
     return cluster.groups().stream()
         .filter(group -> nodeId.equals(group.leader()) && group.failuresTolerated() > 0)
         .flatMap(group -> group.members().stream())
-        .anyMatch(
-            member ->
-                !member.learner()
-                    && !member.nodeId().equals(nodeId)
-                    && GroupMembers.isUp(member)
-                    && !isInMaintenance(member.nodeId(), cluster));
+        .anyMatch(member ->
+            !member.learner()
+                && !member.nodeId().equals(nodeId)
+                && GroupMembers.isUp(member)
+                && !isInMaintenance(member.nodeId(), cluster));
   }
 
   private static boolean isInMaintenance(String nodeId, ObservedJobs cluster) {

@@ -39,13 +39,12 @@ public final class RevertWorks {
       return List.of(scope);
     }
     return KeySelector.of(scope.getSelected()).spans().stream()
-        .map(
-            span ->
-                scope.toBuilder()
-                    .clearSelected()
-                    .setKeys(span.keys())
-                    .setOneKey(span.isOneKey())
-                    .build())
+        .map(span ->
+            scope.toBuilder()
+                .clearSelected()
+                .setKeys(span.keys())
+                .setOneKey(span.isOneKey())
+                .build())
         .toList();
   }
 

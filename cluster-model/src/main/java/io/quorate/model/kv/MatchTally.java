@@ -31,12 +31,11 @@ public final class MatchTally {
   public void add(KeySelector selector, byte[] key, RevertEffect effect) {
     selector
         .match(key)
-        .ifPresent(
-            match -> {
-              Match one = Match.newBuilder().setKeys(1).setCounts(counts(effect)).build();
-              add(one, match.selector(), selectors);
-              addPrefix(one, match.prefix());
-            });
+        .ifPresent(match -> {
+          Match one = Match.newBuilder().setKeys(1).setCounts(counts(effect)).build();
+          add(one, match.selector(), selectors);
+          addPrefix(one, match.prefix());
+        });
   }
 
   /** Adds a group's result. */

@@ -77,11 +77,10 @@ public record GroupChoice(TenantDirectory tenants, List<GroupRecord> groups, Cla
               .min(
                   Comparator.<String, Boolean>comparing(id -> !own.contains(id))
                       .thenComparing(id -> shards.getOrDefault(id, 0)))
-              .orElseThrow(
-                  () ->
-                      ErrorCode.CONFLICT.error(
-                          "no other group may take tenant %s; add a group, or name one with --to"
-                              .formatted(tenant.getName())));
+              .orElseThrow(() ->
+                  ErrorCode.CONFLICT.error(
+                      "no other group may take tenant %s; add a group, or name one with --to"
+                          .formatted(tenant.getName())));
       ShardMove move =
           ShardMove.newBuilder()
               .setTenantId(tenant.getTenantId())

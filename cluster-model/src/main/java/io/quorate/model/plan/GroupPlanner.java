@@ -162,10 +162,9 @@ final class GroupPlanner {
             .filter(ObservedMember::getUp)
             .min(Comparator.comparingLong(ObservedMember::getMissingEntries))
             .map(ObservedMember::getNodeId)
-            .orElseThrow(
-                () ->
-                    ErrorCode.UNAVAILABLE.error(
-                        "no replica of " + groupId + " replies: start one of its nodes"));
+            .orElseThrow(() ->
+                ErrorCode.UNAVAILABLE.error(
+                    "no replica of " + groupId + " replies: start one of its nodes"));
     List<String> next = filled(List.of(survivor), nodes.up(), voters.size());
     WantedMembers alone =
         Memberships.of(groupId, List.of(survivor), List.of()).toBuilder()

@@ -76,12 +76,11 @@ record GroupQuorum(CandidateNodes nodes, GroupRecord group, ObservedGroup state)
   /** Whether the node can vote now, or could after copying the state. */
   private boolean canVote(String node) {
     return member(node)
-        .map(
-            member ->
-                member.getUp()
-                    && !member.getStarting()
-                    && member.getLagEntries() <= Memberships.MAX_LAG_ENTRIES
-                    && !isUnheard(member))
+        .map(member ->
+            member.getUp()
+                && !member.getStarting()
+                && member.getLagEntries() <= Memberships.MAX_LAG_ENTRIES
+                && !isUnheard(member))
         .orElseGet(() -> nodes.isUp(node));
   }
 
@@ -118,14 +117,13 @@ record GroupQuorum(CandidateNodes nodes, GroupRecord group, ObservedGroup state)
     }
     voters.stream()
         .collect(Collectors.groupingBy(nodes::zone, Collectors.counting()))
-        .forEach(
-            (zone, count) -> {
-              if (!zone.isEmpty() && Memberships.isTooManyInOneZone(count, voters.size())) {
-                warnings.add(
-                    "%s of %s voters are in zone %s: its loss stops the group"
-                        .formatted(count, voters.size(), zone));
-              }
-            });
+        .forEach((zone, count) -> {
+          if (!zone.isEmpty() && Memberships.isTooManyInOneZone(count, voters.size())) {
+            warnings.add(
+                "%s of %s voters are in zone %s: its loss stops the group"
+                    .formatted(count, voters.size(), zone));
+          }
+        });
     return warnings;
   }
 }

@@ -61,10 +61,9 @@ public record TornTransactions(TenantDirectory tenants, boolean hasLevel) {
             .map(RestoredShards::name)
             .collect(Collectors.toSet());
     return names(tenant -> hasLevel && partial.contains(tenant.getName()))
-        .map(
-            names ->
-                "restoring only %s can tear transactions over several groups of %s. Unless a tenant runs no such transactions, restore it from a backup of the tenant or of the cluster"
-                    .formatted(groupId, names));
+        .map(names ->
+            "restoring only %s can tear transactions over several groups of %s. Unless a tenant runs no such transactions, restore it from a backup of the tenant or of the cluster"
+                .formatted(groupId, names));
   }
 
   private static String warning(String cause, String names) {

@@ -138,11 +138,10 @@ class TokenVerifierTest {
     refusedWith(c -> c.put("roles", new JsonArray().add("no name")));
     for (String claim :
         List.of("iss", "aud", "exp", "iat", "sub", "tenant", "tenant_id", "roles", "sid", "gen")) {
-      refusedWith(
-          c -> {
-            c.remove(claim);
-            return c;
-          });
+      refusedWith(c -> {
+        c.remove(claim);
+        return c;
+      });
     }
   }
 

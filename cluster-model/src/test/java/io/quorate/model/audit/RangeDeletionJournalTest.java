@@ -25,14 +25,9 @@ class RangeDeletionJournalTest {
       return Future.failedFuture("down");
     }
     events.forEach(event -> actors.add(event.getActor()));
-    events.forEach(
-        event ->
-            written.add(
-                event.getTenant()
-                    + " "
-                    + event.getTarget()
-                    + " "
-                    + event.getDetails(1).getValue()));
+    events.forEach(event ->
+        written.add(
+            event.getTenant() + " " + event.getTarget() + " " + event.getDetails(1).getValue()));
     return Future.succeededFuture();
   }
 

@@ -96,11 +96,10 @@ class LeaderBalanceTest {
         Optional<Transfer> next = LeaderBalance.next(turn, groups, Map.of(), false);
         if (next.isPresent()) {
           transfers++;
-          groups.replaceAll(
-              group ->
-                  group.groupId().equals(next.get().group().groupId())
-                      ? led(group.groupId(), next.get().target(), group.preferredId())
-                      : group);
+          groups.replaceAll(group ->
+              group.groupId().equals(next.get().group().groupId())
+                  ? led(group.groupId(), next.get().target(), group.preferredId())
+                  : group);
         }
       }
       assertThat(transfers).as("seed %d", seed).isLessThanOrEqualTo(groups.size());
@@ -133,13 +132,12 @@ class LeaderBalanceTest {
         Map<String, Integer> reported = new HashMap<>();
         leaders.values().forEach(leader -> reported.merge(leader, 1, Integer::sum));
         List<LocalGroup> hosted = new ArrayList<>();
-        voters.forEach(
-            (group, members) -> {
-              Set<String> others = new HashSet<>(members);
-              if (others.remove(self)) {
-                hosted.add(new LocalGroup(group, leaders.get(group), others, members.get(0)));
-              }
-            });
+        voters.forEach((group, members) -> {
+          Set<String> others = new HashSet<>(members);
+          if (others.remove(self)) {
+            hosted.add(new LocalGroup(group, leaders.get(group), others, members.get(0)));
+          }
+        });
         Optional<Transfer> next = LeaderBalance.next(self, hosted, reported, false);
         if (next.isPresent()) {
           leaders.put(next.get().group().groupId(), next.get().target());

@@ -64,14 +64,13 @@ final class WatchResponsesTest {
         .containsExactly("g1:7", "g1:8", "g1:9", "g1:12");
     WatchResponses.pack(BEFORE, events, BEFORE.with(0, 12), responses::add);
     assertThat(responses.get(0).getTransactionsList())
-        .map(
-            one ->
-                List.of(
-                        one.getRevision(),
-                        one.getTransactionId(),
-                        one.getParts(),
-                        one.getChangesCount())
-                    .toString())
+        .map(one ->
+            List.of(
+                    one.getRevision(),
+                    one.getTransactionId(),
+                    one.getParts(),
+                    one.getChangesCount())
+                .toString())
         .containsExactly("[7, 70, 2, 0]", "[8, 71, 3, 2]", "[9, 0, 0, 1]", "[10, 72, 2, 0]");
   }
 

@@ -128,25 +128,22 @@ public record AdminRoutes(
     EventStreams events = new EventStreams(vertx, access, this::view, probe::recent);
     router
         .get("/admin/v1/events")
-        .handler(
-            context -> {
-              access.require(context.request(), Permission.CLUSTER_VIEW);
-              events.open(context, null);
-            });
+        .handler(context -> {
+          access.require(context.request(), Permission.CLUSTER_VIEW);
+          events.open(context, null);
+        });
     router
         .get("/admin/v1/jobs/:job/events")
-        .handler(
-            context -> {
-              Principal caller = access.require(context.request(), Permission.BACKUP_VIEW);
-              Supplier<Future<JobInfo>> job = () -> jobs.job(caller, context.pathParam("job"));
-              job.get()
-                  .map(
-                      found -> {
-                        events.open(context, job);
-                        return found;
-                      })
-                  .onFailure(context::fail);
-            });
+        .handler(context -> {
+          Principal caller = access.require(context.request(), Permission.BACKUP_VIEW);
+          Supplier<Future<JobInfo>> job = () -> jobs.job(caller, context.pathParam("job"));
+          job.get()
+              .map(found -> {
+                events.open(context, job);
+                return found;
+              })
+              .onFailure(context::fail);
+        });
   }
 
   private Future<ClusterView> view() {
@@ -156,10 +153,9 @@ public record AdminRoutes(
   private Future<ClusterView> newestView() {
     return client
         .catchUp()
-        .compose(
-            caughtUp -> {
-              probe.forget();
-              return view();
-            });
+        .compose(caughtUp -> {
+          probe.forget();
+          return view();
+        });
   }
 }

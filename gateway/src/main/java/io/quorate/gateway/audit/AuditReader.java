@@ -54,40 +54,34 @@ public record AuditReader(CatalogClient catalog) {
    */
   public Future<Range> range(int tenantId, long after, long sinceMs, long untilMs) {
     return head(tenantId)
-        .compose(
-            head -> {
-              long first = Math.max(head.getPruned().getSequence(), after) + 1;
-              List<Future<Range>> runs = new ArrayList<>();
-              for (long reset : head.getTimeResetsList()) {
-                if (reset > first) {
-                  runs.add(between(new Range(tenantId, first, reset), sinceMs, untilMs));
-                  first = reset;
-                }
-              }
-              Future<Range> last =
-                  between(
-                      new Range(tenantId, first, head.getLast().getSequence() + 1),
-                      sinceMs,
-                      untilMs);
-              runs.add(last);
-              return Future.all(runs)
-                  .map(
-                      all ->
-                          runs.stream()
-                              .map(Future::result)
-                              .filter(run -> !run.isEmpty())
-                              .reduce(
-                                  (older, newer) -> new Range(tenantId, older.first(), newer.end()))
-                              .orElseGet(last::result));
-            });
+        .compose(head -> {
+          long first = Math.max(head.getPruned().getSequence(), after) + 1;
+          List<Future<Range>> runs = new ArrayList<>();
+          for (long reset : head.getTimeResetsList()) {
+            if (reset > first) {
+              runs.add(between(new Range(tenantId, first, reset), sinceMs, untilMs));
+              first = reset;
+            }
+          }
+          Future<Range> last =
+              between(
+                  new Range(tenantId, first, head.getLast().getSequence() + 1), sinceMs, untilMs);
+          runs.add(last);
+          return Future.all(runs)
+              .map(all ->
+                  runs.stream()
+                      .map(Future::result)
+                      .filter(run -> !run.isEmpty())
+                      .reduce((older, newer) -> new Range(tenantId, older.first(), newer.end()))
+                      .orElseGet(last::result));
+        });
   }
 
   private Future<Range> between(Range run, long sinceMs, long untilMs) {
     return firstAt(run, sinceMs)
-        .compose(
-            from ->
-                firstAt(new Range(run.tenantId(), from, run.end()), untilMs)
-                    .map(end -> new Range(run.tenantId(), from, end)));
+        .compose(from ->
+            firstAt(new Range(run.tenantId(), from, run.end()), untilMs)
+                .map(end -> new Range(run.tenantId(), from, end)));
   }
 
   /** The first line at or after the time; the range's end if all lines are older. */
@@ -100,16 +94,14 @@ public record AuditReader(CatalogClient catalog) {
     }
     long middle = range.first() + (range.end() - range.first()) / 2;
     return lines(new Range(range.tenantId(), middle, middle + 1))
-        .compose(
-            found -> {
-              boolean isLate =
-                  !found.isEmpty() && AuditLine.read(found.get(0)).getTimeMs() >= timeMs;
-              return firstAt(
-                  isLate
-                      ? new Range(range.tenantId(), range.first(), middle)
-                      : new Range(range.tenantId(), middle + 1, range.end()),
-                  timeMs);
-            });
+        .compose(found -> {
+          boolean isLate = !found.isEmpty() && AuditLine.read(found.get(0)).getTimeMs() >= timeMs;
+          return firstAt(
+              isLate
+                  ? new Range(range.tenantId(), range.first(), middle)
+                  : new Range(range.tenantId(), middle + 1, range.end()),
+              timeMs);
+        });
   }
 
   /** Reads a page of the lines in a range that match the filter, newest first. */
@@ -124,21 +116,20 @@ public record AuditReader(CatalogClient catalog) {
     }
     long start = Math.max(range.first(), range.end() - PIECE);
     return lines(new Range(range.tenantId(), start, range.end()))
-        .compose(
-            lines -> {
-              for (int i = lines.size() - 1; i >= 0; i--) {
-                AuditRecord record = AuditLine.read(lines.get(i));
-                if (filter.accepts(record)) {
-                  found.add(lines.get(i));
-                  if (found.size() == limit) {
-                    boolean more = record.getSequence() > range.first();
-                    return Future.succeededFuture(new Page(found, more ? record.getSequence() : 0));
-                  }
-                }
+        .compose(lines -> {
+          for (int i = lines.size() - 1; i >= 0; i--) {
+            AuditRecord record = AuditLine.read(lines.get(i));
+            if (filter.accepts(record)) {
+              found.add(lines.get(i));
+              if (found.size() == limit) {
+                boolean more = record.getSequence() > range.first();
+                return Future.succeededFuture(new Page(found, more ? record.getSequence() : 0));
               }
-              Range rest = new Range(range.tenantId(), range.first(), start);
-              return newestFirst(rest, filter, limit, found, budget - PIECE);
-            });
+            }
+          }
+          Range rest = new Range(range.tenantId(), range.first(), start);
+          return newestFirst(rest, filter, limit, found, budget - PIECE);
+        });
   }
 
   /** Reads one chunk of lines, oldest first; those that were pruned meanwhile are missing. */
@@ -148,12 +139,11 @@ public record AuditReader(CatalogClient catalog) {
     String end = CatalogKeys.auditLine(range.tenantId(), range.end());
     return catalog
         .list(CatalogKeys.auditLines(range.tenantId()), before, wanted)
-        .map(
-            found ->
-                found.getRowsList().stream()
-                    .filter(row -> row.getName().compareTo(end) < 0)
-                    .map(ListCatalogResponse.Row::getRecord)
-                    .map(ByteString::toByteArray)
-                    .toList());
+        .map(found ->
+            found.getRowsList().stream()
+                .filter(row -> row.getName().compareTo(end) < 0)
+                .map(ListCatalogResponse.Row::getRecord)
+                .map(ByteString::toByteArray)
+                .toList());
   }
 }

@@ -44,19 +44,17 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
   public <T> Future<T> recorded(
       AuditEvent what, AuditEvent.Builder outcome, Supplier<Future<T>> action) {
     return record(what.toBuilder().setResult(BEGUN).build())
-        .compose(
-            begun -> {
-              Future<T> done = Future.succeededFuture().compose(now -> action.get());
-              return done.transform(
-                  ended ->
-                      conclude(
-                              what.toBuilder()
-                                  .mergeFrom(outcome.build())
-                                  .setResult(resultOf(ended.cause()))
-                                  .build(),
-                              1)
-                          .compose(concluded -> done));
-            });
+        .compose(begun -> {
+          Future<T> done = Future.succeededFuture().compose(now -> action.get());
+          return done.transform(ended ->
+              conclude(
+                      what.toBuilder()
+                          .mergeFrom(outcome.build())
+                          .setResult(resultOf(ended.cause()))
+                          .build(),
+                      1)
+                  .compose(concluded -> done));
+        });
   }
 
   /**
@@ -101,21 +99,20 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
     return catalog
         .record(List.of(event))
         .<Void>mapEmpty()
-        .recover(
-            unwritten -> {
-              if (attempt == ATTEMPTS) {
-                log.warn(
-                    "result not written to the audit log request={} action={} target={} result={}",
-                    event.getActor().getRequestId(),
-                    event.getAction(),
-                    event.getTarget(),
-                    event.getResult(),
-                    unwritten);
-                return Future.succeededFuture();
-              }
-              return vertx
-                  .timer(PAUSE_MS, TimeUnit.MILLISECONDS)
-                  .compose(later -> conclude(event, attempt + 1));
-            });
+        .recover(unwritten -> {
+          if (attempt == ATTEMPTS) {
+            log.warn(
+                "result not written to the audit log request={} action={} target={} result={}",
+                event.getActor().getRequestId(),
+                event.getAction(),
+                event.getTarget(),
+                event.getResult(),
+                unwritten);
+            return Future.succeededFuture();
+          }
+          return vertx
+              .timer(PAUSE_MS, TimeUnit.MILLISECONDS)
+              .compose(later -> conclude(event, attempt + 1));
+        });
   }
 }

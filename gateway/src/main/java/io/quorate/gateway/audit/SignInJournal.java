@@ -111,10 +111,8 @@ public final class SignInJournal {
     pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
     Future.join(taken.stream().map(this::line).toList())
         .compose(lines -> catalog.record(lines.<AuditEvent>list()))
-        .onFailure(
-            failure ->
-                log.warn(
-                    "failed sign-ins not written to the audit log error={}", failure.toString()))
+        .onFailure(failure ->
+            log.warn("failed sign-ins not written to the audit log error={}", failure.toString()))
         .onComplete(ended -> writeLater());
   }
 

@@ -58,13 +58,12 @@ record ApiKeySignIn(
   }
 
   private static Future<Session> counted(SignInThrottle.Attempt attempt, Future<Session> signIn) {
-    return signIn.transform(
-        ended -> {
-          if (ended.succeeded() || Problems.codeOf(ended.cause()) == ErrorCode.UNAUTHENTICATED) {
-            attempt.verified(ended.succeeded());
-          }
-          return signIn;
-        });
+    return signIn.transform(ended -> {
+      if (ended.succeeded() || Problems.codeOf(ended.cause()) == ErrorCode.UNAUTHENTICATED) {
+        attempt.verified(ended.succeeded());
+      }
+      return signIn;
+    });
   }
 
   private Future<String> tenantOf(ApiKey key) {
@@ -78,17 +77,15 @@ record ApiKeySignIn(
   private Future<Session> session(ApiKey key, String tenant, RequestOrigin origin) {
     return catalog
         .apiKey(key.tenantId(), key.id())
-        .map(
-            found ->
-                found
-                    .filter(record -> key.has(record.getSecretHash()))
-                    .filter(record -> !hasExpired(record))
-                    .orElseThrow(ApiKeySignIn::refusal))
-        .compose(
-            record ->
-                enabledUser(tenant, record.getUsername())
-                    .map(user -> session(tenant, record, user))
-                    .onSuccess(session -> note(tenant, record, origin)));
+        .map(found ->
+            found
+                .filter(record -> key.has(record.getSecretHash()))
+                .filter(record -> !hasExpired(record))
+                .orElseThrow(ApiKeySignIn::refusal))
+        .compose(record ->
+            enabledUser(tenant, record.getUsername())
+                .map(user -> session(tenant, record, user))
+                .onSuccess(session -> note(tenant, record, origin)));
   }
 
   private Future<UserRecord> enabledUser(String tenant, String username) {
@@ -129,12 +126,11 @@ record ApiKeySignIn(
             .build();
     catalog
         .signIn(origin.actor(tenant, key.getUsername()), use)
-        .onFailure(
-            failure ->
-                log.warn(
-                    "last use of API key not recorded key={} error={}",
-                    key.getKeyId(),
-                    failure.getMessage()));
+        .onFailure(failure ->
+            log.warn(
+                "last use of API key not recorded key={} error={}",
+                key.getKeyId(),
+                failure.getMessage()));
   }
 
   static QuorateException refusal() {

@@ -255,11 +255,8 @@ public final class AuthRoutes implements RouteModule {
         context,
         new DisplayNameReader(signIn.catalog(), caller.tenantId())
             .poll(user)
-            .map(
-                found ->
-                    found
-                        .map(name -> JsonObject.of("display_name", name))
-                        .orElseGet(JsonObject::new)));
+            .map(found ->
+                found.map(name -> JsonObject.of("display_name", name)).orElseGet(JsonObject::new)));
   }
 
   private static void addGrants(JsonArray grants, boolean isRead, KeyRanges keys) {

@@ -121,17 +121,16 @@ public final class BearerApiKeys implements Authenticator {
             first ->
                 signIn
                     .apply(key, origin)
-                    .transform(
-                        result -> {
-                          if (result.succeeded()) {
-                            verified.put(key, new Verified(result.result(), origin, startMs));
-                          } else if (Problems.codeOf(result.cause()) == ErrorCode.UNAUTHENTICATED) {
-                            verified.invalidate(key);
-                          } else {
-                            return Future.failedFuture(result.cause());
-                          }
-                          return Future.succeededFuture();
-                        }));
+                    .transform(result -> {
+                      if (result.succeeded()) {
+                        verified.put(key, new Verified(result.result(), origin, startMs));
+                      } else if (Problems.codeOf(result.cause()) == ErrorCode.UNAUTHENTICATED) {
+                        verified.invalidate(key);
+                      } else {
+                        return Future.failedFuture(result.cause());
+                      }
+                      return Future.succeededFuture();
+                    }));
     return read.andThen(ended -> inFlight.remove(client, read));
   }
 

@@ -85,11 +85,10 @@ public abstract class CachedCredential<T> {
       reading =
           start
               .get()
-              .andThen(
-                  read -> {
-                    tried(AgeFrom.END);
-                    hasFailed = read.failed();
-                  });
+              .andThen(read -> {
+                tried(AgeFrom.END);
+                hasFailed = read.failed();
+              });
     }
     return reading;
   }

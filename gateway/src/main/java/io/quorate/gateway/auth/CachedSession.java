@@ -149,21 +149,19 @@ final class CachedSession extends CachedCredential<SessionRecord> implements Cal
     return source
         .tenant(name.tenantId())
         .filter(tenant -> !isKeyRevoked(view))
-        .map(
-            tenant ->
-                source
-                    .verifier()
-                    .principal(name.tenantId(), tenant, name.username(), value().getRolesList()));
+        .map(tenant ->
+            source
+                .verifier()
+                .principal(name.tenantId(), tenant, name.username(), value().getRolesList()));
   }
 
   /** A rotation that revokes older keys has taken effect when it has left none of them. */
   private boolean isKeyRevoked(CatalogView view) {
     return view.getSigningKeysList().stream()
         .min(Comparator.comparingLong(SigningPeriods::beginMs))
-        .filter(
-            oldest ->
-                oldest.getRevokesOlder()
-                    && SigningPeriods.beginMs(oldest) > value().getSliding().getSignsFromMs())
+        .filter(oldest ->
+            oldest.getRevokesOlder()
+                && SigningPeriods.beginMs(oldest) > value().getSliding().getSignsFromMs())
         .isPresent();
   }
 
@@ -171,13 +169,12 @@ final class CachedSession extends CachedCredential<SessionRecord> implements Cal
     return source
         .catalog()
         .session(name.tenantId(), name.username(), name.id())
-        .compose(
-            found -> {
-              adopt(found);
-              return isUsed && !hasEnded && source.needsExtension(value())
-                  ? extend()
-                  : Future.succeededFuture();
-            })
+        .compose(found -> {
+          adopt(found);
+          return isUsed && !hasEnded && source.needsExtension(value())
+              ? extend()
+              : Future.succeededFuture();
+        })
         .andThen(this::logFirstFailure);
   }
 

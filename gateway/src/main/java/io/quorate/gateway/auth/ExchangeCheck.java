@@ -27,13 +27,12 @@ record ExchangeCheck(CatalogClient catalog, int generation) {
         .user(tenant, user.username())
         // As earlier versions, which needed the catalog only for the audit line.
         .recover(failure -> Future.failedFuture(AuditTrail.unavailable(failure)))
-        .map(
-            record -> {
-              if (record.filter(UserRecord::getDisabled).isPresent()) {
-                throw ExternalAccess.disabled(user.username(), tenant);
-              }
-              return user;
-            });
+        .map(record -> {
+          if (record.filter(UserRecord::getDisabled).isPresent()) {
+            throw ExternalAccess.disabled(user.username(), tenant);
+          }
+          return user;
+        });
   }
 
   TokenBasis basisOf(ExternalIdentity user) {

@@ -26,14 +26,13 @@ record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock
         .identify(token, tenant)
         .compose(check::requireEnabled)
         .onFailure(refusal -> journal.refused(origin.actor(tenant.orElse(""), ""), refusal))
-        .compose(
-            known ->
-                journal
-                    .accepted(
-                        origin.actor(known.tenant().getName(), known.username()).toBuilder()
-                            .setDisplayName(known.displayName())
-                            .build())
-                    .map(noted -> session(known, check)));
+        .compose(known ->
+            journal
+                .accepted(
+                    origin.actor(known.tenant().getName(), known.username()).toBuilder()
+                        .setDisplayName(known.displayName())
+                        .build())
+                .map(noted -> session(known, check)));
   }
 
   private Session session(ExternalIdentity known, ExchangeCheck check) {

@@ -75,9 +75,8 @@ final class MachineRoute implements RouteModule {
     }
     return signIn
         .byMachineToken(creator, origin)
-        .map(
-            session ->
-                json.put("username", creator.getUsername())
-                    .put("session", signIn.tokens().sessionResponse(session)));
+        .map(session ->
+            json.put("username", creator.getUsername())
+                .put("session", signIn.tokens().sessionResponse(session)));
   }
 }

@@ -65,11 +65,10 @@ public final class PasswordVerifier implements AutoCloseable {
     metrics.queued(QueueKind.LOGIN, 1);
     return Future.succeededFuture()
         .compose(now -> signIn.get())
-        .onComplete(
-            ended -> {
-              inFlight.decrementAndGet();
-              metrics.queued(QueueKind.LOGIN, -1);
-            });
+        .onComplete(ended -> {
+          inFlight.decrementAndGet();
+          metrics.queued(QueueKind.LOGIN, -1);
+        });
   }
 
   /**

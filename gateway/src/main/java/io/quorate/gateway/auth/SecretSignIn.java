@@ -95,18 +95,14 @@ public final class SecretSignIn {
     Future<Session> shared =
         isKey
             ? byKey(claimed, origin)
-                .compose(
-                    key ->
-                        share(claimed.actor(origin), key.tenantId(), request.setApiKeyId(key.id())))
+                .compose(key ->
+                    share(claimed.actor(origin), key.tenantId(), request.setApiKeyId(key.id())))
             : byPassword(claimed, origin, request);
     // A session verifies its tokens with one key, and a rotation may have taken effect meanwhile.
     return shared
         .map(session -> tokens.sliding(session).token())
-        .compose(
-            token ->
-                keyId.equals(signingKeyId())
-                    ? Future.succeededFuture(token)
-                    : token(claimed, origin));
+        .compose(token ->
+            keyId.equals(signingKeyId()) ? Future.succeededFuture(token) : token(claimed, origin));
   }
 
   private String signingKeyId() {
@@ -116,14 +112,13 @@ public final class SecretSignIn {
   private Future<Session> byKey(Credentials claimed, RequestOrigin origin) {
     return apiKeys
         .byKey(claimed.password(), origin)
-        .map(
-            session -> {
-              if (!session.tenant().equals(claimed.tenant())
-                  || !session.username().equals(claimed.username())) {
-                throw ErrorCode.UNAUTHENTICATED.error("the API key belongs to another user");
-              }
-              return session;
-            })
+        .map(session -> {
+          if (!session.tenant().equals(claimed.tenant())
+              || !session.username().equals(claimed.username())) {
+            throw ErrorCode.UNAUTHENTICATED.error("the API key belongs to another user");
+          }
+          return session;
+        })
         .onComplete(ended -> signIn.count(LoginOutcome.ACCEPTED, ended));
   }
 
@@ -171,11 +166,10 @@ public final class SecretSignIn {
     CatalogClient catalog = signIn.catalog();
     return catalog
         .session(tenantId, actor.getSubject(), prefix)
-        .compose(
-            found ->
-                found.isEmpty() || sliding.source().needsExtension(found.get())
-                    ? catalog.signIn(actor, change).map(CatalogChanged::getSession)
-                    : Future.succeededFuture(found.get()))
+        .compose(found ->
+            found.isEmpty() || sliding.source().needsExtension(found.get())
+                ? catalog.signIn(actor, change).map(CatalogChanged::getSession)
+                : Future.succeededFuture(found.get()))
         .map(record -> Session.of(actor.getTenant(), record));
   }
 

@@ -91,12 +91,11 @@ record SignIn(
             () ->
                 verification
                     .get()
-                    .compose(
-                        user ->
-                            start(
-                                origin.actor(
-                                    user.identity().tenant().getName(), user.identity().username()),
-                                StartSessionRequest.newBuilder().setExternal(user.session()))))
+                    .compose(user ->
+                        start(
+                            origin.actor(
+                                user.identity().tenant().getName(), user.identity().username()),
+                            StartSessionRequest.newBuilder().setExternal(user.session()))))
         .onFailure(refusal -> journal.refused(origin.actor("", ""), refusal));
   }
 
@@ -126,12 +125,11 @@ record SignIn(
       Credentials claimed, RequestOrigin origin, Function<UserRecord, Future<Session>> next) {
     SignInThrottle.Attempt attempt =
         throttle.begin(claimed.tenant() + "/" + claimed.username(), origin.address());
-    return passwords.admit(
-        () ->
-            catalog
-                .user(claimed.tenant(), claimed.username())
-                .compose(user -> require(claimed, user, attempt))
-                .compose(next));
+    return passwords.admit(() ->
+        catalog
+            .user(claimed.tenant(), claimed.username())
+            .compose(user -> require(claimed, user, attempt))
+            .compose(next));
   }
 
   private Future<UserRecord> require(
@@ -140,13 +138,12 @@ record SignIn(
     Optional<String> hash = user.map(UserRecord::getPasswordHash).filter(known -> !known.isEmpty());
     return passwords
         .matches(claimed.password(), hash, attempt)
-        .map(
-            matches -> {
-              Optional<UserRecord> accepted =
-                  user.filter(known -> matches && !known.getDisabled() && !hasEnded(known));
-              attempt.verified(accepted.isPresent());
-              return accepted.orElseThrow(SignIn::refusal);
-            });
+        .map(matches -> {
+          Optional<UserRecord> accepted =
+              user.filter(known -> matches && !known.getDisabled() && !hasEnded(known));
+          attempt.verified(accepted.isPresent());
+          return accepted.orElseThrow(SignIn::refusal);
+        });
   }
 
   private boolean hasEnded(UserRecord user) {
@@ -188,15 +185,14 @@ record SignIn(
             .setVerifiedHash(user.getPasswordHash());
     return passwords
         .hash(chosen)
-        .compose(
-            hash -> {
-              IdentityChange change =
-                  in(claimed.tenant()).setSetPassword(request.setPasswordHash(hash)).build();
-              return catalog
-                  .change(claimed.actor(origin), change)
-                  .compose(
-                      changed -> start(claimed, hash, origin).recover(SignIn::passwordChangedOnly));
-            });
+        .compose(hash -> {
+          IdentityChange change =
+              in(claimed.tenant()).setSetPassword(request.setPasswordHash(hash)).build();
+          return catalog
+              .change(claimed.actor(origin), change)
+              .compose(
+                  changed -> start(claimed, hash, origin).recover(SignIn::passwordChangedOnly));
+        });
   }
 
   private static IdentityChange.Builder in(String tenant) {
@@ -222,13 +218,12 @@ record SignIn(
         .signIn(
             origin.actor(renewal.tenant(), renewal.username()),
             in(renewal.tenant()).setRenewSession(request).build())
-        .map(
-            renewed -> {
-              if (!renewed.hasSession()) {
-                throw SessionTokens.refusal();
-              }
-              return Session.of(renewal.tenant(), renewed.getSession());
-            });
+        .map(renewed -> {
+          if (!renewed.hasSession()) {
+            throw SessionTokens.refusal();
+          }
+          return Session.of(renewal.tenant(), renewed.getSession());
+        });
   }
 
   /**

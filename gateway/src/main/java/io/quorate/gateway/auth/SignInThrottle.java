@@ -99,12 +99,11 @@ public final class SignInThrottle {
      * @throws ThrottledException TOO_MANY_REQUESTS
      */
     void requireAllowed() {
-      limits.forEach(
-          (limit, key) -> {
-            if (!limit.allows(key, clock.millis())) {
-              throw new ThrottledException(PAUSE_MS / 1_000);
-            }
-          });
+      limits.forEach((limit, key) -> {
+        if (!limit.allows(key, clock.millis())) {
+          throw new ThrottledException(PAUSE_MS / 1_000);
+        }
+      });
     }
 
     /**

@@ -82,15 +82,14 @@ final class SignOnRoutes {
     RequestOrigin origin = RequestOrigin.of(context);
     Future<DeviceFlow.Poll> poll =
         waitingCodes.run(origin.address(), () -> providers.deviceFlow().finish(request));
-    poll.onComplete(
-        ended -> {
-          if (ended.result() instanceof DeviceFlow.Pending pending) {
-            JsonResponse.send(context, 202, JsonObject.of("status", pending.status()).toBuffer());
-          } else {
-            Future<SignedOn> user = poll.map(approved -> ((DeviceFlow.Approved) approved).user());
-            AuthRoutes.send(context, session(user, origin).map(this::response));
-          }
-        });
+    poll.onComplete(ended -> {
+      if (ended.result() instanceof DeviceFlow.Pending pending) {
+        JsonResponse.send(context, 202, JsonObject.of("status", pending.status()).toBuffer());
+      } else {
+        Future<SignedOn> user = poll.map(approved -> ((DeviceFlow.Approved) approved).user());
+        AuthRoutes.send(context, session(user, origin).map(this::response));
+      }
+    });
   }
 
   private Future<Started> session(Future<SignedOn> verified, RequestOrigin origin) {
@@ -108,11 +107,10 @@ final class SignOnRoutes {
     return signIn
         .catalog()
         .user(user.identity().tenant().getName(), user.identity().username())
-        .compose(
-            stored ->
-                stored.filter(UserRecord::getDisabled).isPresent()
-                    ? whereEnabled(user.withoutFirst())
-                    : Future.succeededFuture(user));
+        .compose(stored ->
+            stored.filter(UserRecord::getDisabled).isPresent()
+                ? whereEnabled(user.withoutFirst())
+                : Future.succeededFuture(user));
   }
 
   private JsonObject response(Started started) {

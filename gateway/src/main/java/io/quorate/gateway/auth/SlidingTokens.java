@@ -75,15 +75,14 @@ public final class SlidingTokens {
     CachedSession session = session(name);
     return unverified
         .run(address, () -> session.load(0).mapEmpty())
-        .<Caller>map(
-            loaded -> {
-              boolean isGenuine = session.hasSigned(token);
-              attempt.verified(isGenuine);
-              if (!isGenuine) {
-                throw SessionTokens.refusal();
-              }
-              return session;
-            });
+        .<Caller>map(loaded -> {
+          boolean isGenuine = session.hasSigned(token);
+          attempt.verified(isGenuine);
+          if (!isGenuine) {
+            throw SessionTokens.refusal();
+          }
+          return session;
+        });
   }
 
   private CachedSession session(CachedSession.Name name) {

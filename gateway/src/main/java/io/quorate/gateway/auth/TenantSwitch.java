@@ -107,24 +107,22 @@ record TenantSwitch(CatalogClient catalog, SessionTokens tokens) {
             .orElseThrow(TenantSwitch::noCopy);
     return catalog
         .user(name, caller.subject())
-        .map(
-            user -> {
-              if (user.map(UserRecord::getDisabled)
-                  .orElse(!ExternalAccess.isUser(caller.subject()))) {
-                throw noCopy();
-              }
-              return new Session(
-                  name,
-                  copy.getTenantId(),
-                  caller.subject(),
-                  user.<List<String>>map(UserRecord::getRolesList).orElse(List.of(Role.OWNER.id())),
-                  caller.sessionId(),
-                  caller.generation(),
-                  caller.expiresAtSeconds(),
-                  caller.basis().toBuilder()
-                      .addIds(ExternalAccess.userId(copy.getTenantId(), caller.subject()))
-                      .build());
-            });
+        .map(user -> {
+          if (user.map(UserRecord::getDisabled).orElse(!ExternalAccess.isUser(caller.subject()))) {
+            throw noCopy();
+          }
+          return new Session(
+              name,
+              copy.getTenantId(),
+              caller.subject(),
+              user.<List<String>>map(UserRecord::getRolesList).orElse(List.of(Role.OWNER.id())),
+              caller.sessionId(),
+              caller.generation(),
+              caller.expiresAtSeconds(),
+              caller.basis().toBuilder()
+                  .addIds(ExternalAccess.userId(copy.getTenantId(), caller.subject()))
+                  .build());
+        });
   }
 
   private static boolean isCopyOf(Principal caller, TenantRecord tenant) {
@@ -170,20 +168,18 @@ record TenantSwitch(CatalogClient catalog, SessionTokens tokens) {
     view.getIssuersList().stream()
         .filter(issuer -> issuer.getName().equals(session.getExternal().getIssuer()))
         .flatMap(issuer -> ExternalAccess.grants(issuer, session.getExternal()))
-        .forEach(
-            grant -> {
-              granted.add(grant.getTenantId());
-              if (grant.getRolesList().contains(Role.OWNER.id())) {
-                owned.add(grant.getTenantId());
-              }
-            });
+        .forEach(grant -> {
+          granted.add(grant.getTenantId());
+          if (grant.getRolesList().contains(Role.OWNER.id())) {
+            owned.add(grant.getTenantId());
+          }
+        });
     return view.getTenantsList().stream()
         .filter(tenant -> tenant.getRemoveAtMs() == 0)
-        .filter(
-            tenant ->
-                granted.contains(tenant.getTenantId())
-                    || (owned.contains(tenant.getRestoredBy())
-                        && tenant.getRestoredFor().equals(session.getUsername())))
+        .filter(tenant ->
+            granted.contains(tenant.getTenantId())
+                || (owned.contains(tenant.getRestoredBy())
+                    && tenant.getRestoredFor().equals(session.getUsername())))
         .map(TenantRecord::getName)
         .sorted()
         .toList();

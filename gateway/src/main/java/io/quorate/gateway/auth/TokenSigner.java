@@ -119,11 +119,10 @@ final class TokenSigner {
     String record = CatalogKeys.signingKey(key.getKeyId());
     return masterKeys
         .keys()
-        .orElseThrow(
-            () ->
-                ErrorCode.UNAVAILABLE.error(
-                    "the signing keys are encrypted and this gateway has no master key; set"
-                        + " cluster.master_key_file"))
+        .orElseThrow(() ->
+            ErrorCode.UNAVAILABLE.error(
+                "the signing keys are encrypted and this gateway has no master key; set"
+                    + " cluster.master_key_file"))
         .open(record, key.getSealedPrivateKey().toByteArray());
   }
 }

@@ -122,15 +122,14 @@ record UiSessionRoutes(
     AuthRoutes.send(
         context,
         caller(context)
-            .map(
-                caller ->
-                    signIn
-                        .switches()
-                        .withTenants(
-                            caller,
-                            AuthRoutes.describe(caller)
-                                .put("signed_in", true)
-                                .put("cluster", clusterName())))
+            .map(caller ->
+                signIn
+                    .switches()
+                    .withTenants(
+                        caller,
+                        AuthRoutes.describe(caller)
+                            .put("signed_in", true)
+                            .put("cluster", clusterName())))
             .orElseGet(() -> Future.succeededFuture(new JsonObject().put("signed_in", false))));
   }
 
@@ -153,11 +152,10 @@ record UiSessionRoutes(
   private Future<Void> logout(Principal caller, RequestOrigin origin) {
     return signIn
         .logout(caller, false, origin)
-        .onFailure(
-            failure ->
-                log.warn(
-                    "session not revoked at logout, it stays valid until it expires error={}",
-                    failure.getMessage()))
+        .onFailure(failure ->
+            log.warn(
+                "session not revoked at logout, it stays valid until it expires error={}",
+                failure.getMessage()))
         .otherwiseEmpty();
   }
 

@@ -38,10 +38,9 @@ final class UnverifiedLimit {
     inFlight++;
     return Future.succeededFuture()
         .compose(now -> verification.get())
-        .andThen(
-            ended -> {
-              inFlight--;
-              byNetwork.computeIfPresent(network, (same, count) -> count == 1 ? null : count - 1);
-            });
+        .andThen(ended -> {
+          inFlight--;
+          byNetwork.computeIfPresent(network, (same, count) -> count == 1 ? null : count - 1);
+        });
   }
 }

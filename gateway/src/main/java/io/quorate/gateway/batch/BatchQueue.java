@@ -78,15 +78,14 @@ final class BatchQueue<O, R> {
   /** Removes and returns the operations that are past their deadline or already completed. */
   List<PendingOperation<O, R>> takeOverdue(long nowNanos) {
     List<PendingOperation<O, R>> overdue = new ArrayList<>(0);
-    waiting.removeIf(
-        pending -> {
-          boolean isOver = pending.done() || pending.overdue(nowNanos);
-          if (isOver) {
-            left(pending);
-            overdue.add(pending);
-          }
-          return isOver;
-        });
+    waiting.removeIf(pending -> {
+      boolean isOver = pending.done() || pending.overdue(nowNanos);
+      if (isOver) {
+        left(pending);
+        overdue.add(pending);
+      }
+      return isOver;
+    });
     return overdue;
   }
 

@@ -296,15 +296,13 @@ public final class Dispatcher {
       return ofOwner;
     }
     FormerOwnerReads former =
-        new FormerOwnerReads(
-            (group, past) ->
-                submit(group, ReadBatches.SCANS, read.tenantId(), past, deadlineNanos));
-    return ofOwner.compose(
-        result ->
-            route(
-                read.tenantId(),
-                (table, tenant) ->
-                    former.complete(tenant.layout(shard), tenant.shards(), read, result)));
+        new FormerOwnerReads((group, past) ->
+            submit(group, ReadBatches.SCANS, read.tenantId(), past, deadlineNanos));
+    return ofOwner.compose(result ->
+        route(
+            read.tenantId(),
+            (table, tenant) ->
+                former.complete(tenant.layout(shard), tenant.shards(), read, result)));
   }
 
   /** Compacts a tenant's history in a group that had some of its shards. */
@@ -336,22 +334,20 @@ public final class Dispatcher {
   private <T> Future<T> retryStale(long deadlineNanos, Supplier<Future<T>> request, int attempt) {
     return Future.succeededFuture()
         .compose(now -> request.get())
-        .recover(
-            failure -> {
-              int pauseMs = timer().backoffMs(attempt);
-              boolean isStale =
-                  failure instanceof QuorateException error
-                      && error.code() == ErrorCode.STALE_EPOCH;
-              if (isStale) {
-                routing().suspectStale();
-              }
-              if (!isStale || deadlineNanos - timer().nanoTime() < pauseMs * 1_000_000L) {
-                return Future.failedFuture(failure);
-              }
-              return timer()
-                  .after(pauseMs)
-                  .compose(now -> retryStale(deadlineNanos, request, attempt + 1));
-            });
+        .recover(failure -> {
+          int pauseMs = timer().backoffMs(attempt);
+          boolean isStale =
+              failure instanceof QuorateException error && error.code() == ErrorCode.STALE_EPOCH;
+          if (isStale) {
+            routing().suspectStale();
+          }
+          if (!isStale || deadlineNanos - timer().nanoTime() < pauseMs * 1_000_000L) {
+            return Future.failedFuture(failure);
+          }
+          return timer()
+              .after(pauseMs)
+              .compose(now -> retryStale(deadlineNanos, request, attempt + 1));
+        });
   }
 
   public LoopTimer timer() {

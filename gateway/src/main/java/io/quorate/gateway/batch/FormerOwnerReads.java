@@ -34,11 +34,10 @@ record FormerOwnerReads(BiFunction<GroupRoute, ReadOperation, Future<ReadResult>
         shards > 1 ? isCompacted(result.plain()) : result.plain() instanceof ReadResult.Compacted;
     if (isMissing && read.revision() < layout.begunBy().getTargetRevision()) {
       return readAt(layout.atRevision(read.revision()), read.plain(), read.revision())
-          .map(
-              former ->
-                  result instanceof ReadResult.AtRevision now && !isRejection(former)
-                      ? new ReadResult.AtRevision(now.tenantRevision(), former)
-                      : former);
+          .map(former ->
+              result instanceof ReadResult.AtRevision now && !isRejection(former)
+                  ? new ReadResult.AtRevision(now.tenantRevision(), former)
+                  : former);
     } else if (result instanceof ReadResult.VersionPage page) {
       return withEarlierVersions(layout, (ReadOperation.Versions) read, page);
     }
@@ -52,11 +51,10 @@ record FormerOwnerReads(BiFunction<GroupRoute, ReadOperation, Future<ReadResult>
   private Future<ReadResult> readAt(ShardLayout then, ReadOperation read, long revision) {
     GroupRoute owner = then.groups().get(0).group();
     return send.apply(owner, ReadRoutes.atFormerOwner(read, then.clamp(owner.groupId(), revision)))
-        .compose(
-            result ->
-                result instanceof ReadResult.VersionPage page
-                    ? withEarlierVersions(then, (ReadOperation.Versions) read, page)
-                    : Future.succeededFuture(result));
+        .compose(result ->
+            result instanceof ReadResult.VersionPage page
+                ? withEarlierVersions(then, (ReadOperation.Versions) read, page)
+                : Future.succeededFuture(result));
   }
 
   /**
@@ -84,20 +82,18 @@ record FormerOwnerReads(BiFunction<GroupRoute, ReadOperation, Future<ReadResult>
         new ReadOperation.Get(
             read.tenantId(), read.shard(), layout.epoch(), adoptedAt, true, read.key());
     return send.apply(layout.groups().get(0).group(), atHandover)
-        .compose(
-            probe -> {
-              if (isRejection(probe)) {
-                // The caller retries what the current owner has rejected for another reason.
-                boolean isEnd = isCompacted(probe) || !layout.isCurrent();
-                return Future.succeededFuture(isEnd ? alone : probe);
-              }
-              return readAt(layout.previous(), read, adoptedAt)
-                  .map(
-                      result ->
-                          result instanceof ReadResult.VersionPage earlier
-                              ? joined(own, earlier, read.limit())
-                              : alone);
-            });
+        .compose(probe -> {
+          if (isRejection(probe)) {
+            // The caller retries what the current owner has rejected for another reason.
+            boolean isEnd = isCompacted(probe) || !layout.isCurrent();
+            return Future.succeededFuture(isEnd ? alone : probe);
+          }
+          return readAt(layout.previous(), read, adoptedAt)
+              .map(result ->
+                  result instanceof ReadResult.VersionPage earlier
+                      ? joined(own, earlier, read.limit())
+                      : alone);
+        });
   }
 
   private static boolean isCompacted(ReadResult result) {

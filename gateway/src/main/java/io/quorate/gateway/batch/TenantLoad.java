@@ -134,10 +134,9 @@ final class TenantLoad {
         overdue.add(next.pending());
       }
     }
-    overdue.forEach(
-        pending ->
-            pending.fail(
-                ErrorCode.OVERLOADED,
-                "large values of this tenant arrive faster than they are stored; send fewer at once"));
+    overdue.forEach(pending ->
+        pending.fail(
+            ErrorCode.OVERLOADED,
+            "large values of this tenant arrive faster than they are stored; send fewer at once"));
   }
 }

@@ -41,21 +41,20 @@ public record AuthorityCalls(CatalogSource catalogs, NodeClient nodes) {
     }
     return nodes
         .call(nodeIds.next(), method, request, TIMEOUT_MS)
-        .recover(
-            failure -> {
-              ErrorCode code = Problems.codeOf(failure);
-              if (code == ErrorCode.NOT_FOUND) {
-                return next(nodeIds, method, request, otherwise);
-              }
-              return code.isTransient()
-                  ? next(
-                      nodeIds,
-                      method,
-                      request,
-                      ErrorCode.UNAVAILABLE.error(
-                          "no storage node can issue certificates now; retry, or see quorate cluster health",
-                          failure))
-                  : Future.failedFuture(failure);
-            });
+        .recover(failure -> {
+          ErrorCode code = Problems.codeOf(failure);
+          if (code == ErrorCode.NOT_FOUND) {
+            return next(nodeIds, method, request, otherwise);
+          }
+          return code.isTransient()
+              ? next(
+                  nodeIds,
+                  method,
+                  request,
+                  ErrorCode.UNAVAILABLE.error(
+                      "no storage node can issue certificates now; retry, or see quorate cluster health",
+                      failure))
+              : Future.failedFuture(failure);
+        });
   }
 }

@@ -123,17 +123,16 @@ final class CatalogCalls {
   private <Q, R> Future<R> ask(Asked<Q, R> asked, BooleanSupplier mayRetry, long pauseMs) {
     Context context = Vertx.currentContext();
     return atEachReplica(asked)
-        .recover(
-            failure ->
-                context != null
-                        && (Problems.codeOf(failure) == ErrorCode.UNAVAILABLE
-                            || Problems.codeOf(failure) == ErrorCode.OVERLOADED)
-                        && mayRetry.getAsBoolean()
-                    ? context
-                        .owner()
-                        .timer(pauseMs, MILLISECONDS)
-                        .compose(over -> ask(asked, mayRetry, Math.min(2 * pauseMs, MAX_PAUSE_MS)))
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            context != null
+                    && (Problems.codeOf(failure) == ErrorCode.UNAVAILABLE
+                        || Problems.codeOf(failure) == ErrorCode.OVERLOADED)
+                    && mayRetry.getAsBoolean()
+                ? context
+                    .owner()
+                    .timer(pauseMs, MILLISECONDS)
+                    .compose(over -> ask(asked, mayRetry, Math.min(2 * pauseMs, MAX_PAUSE_MS)))
+                : Future.failedFuture(failure));
   }
 
   private static BooleanSupplier within(long ms) {
@@ -169,15 +168,14 @@ final class CatalogCalls {
     return failures.stream()
         .filter(failure -> !NO_SERVICE.contains(Problems.codeOf(failure)))
         .findFirst()
-        .orElseGet(
-            () ->
-                ErrorCode.UNAVAILABLE.error(
-                    "no storage node serves the catalog to this gateway (%s); retry later"
-                        .formatted(
-                            failures.stream()
-                                .map(failure -> Problems.codeOf(failure).code())
-                                .distinct()
-                                .collect(Collectors.joining(", ")))));
+        .orElseGet(() ->
+            ErrorCode.UNAVAILABLE.error(
+                "no storage node serves the catalog to this gateway (%s); retry later"
+                    .formatted(
+                        failures.stream()
+                            .map(failure -> Problems.codeOf(failure).code())
+                            .distinct()
+                            .collect(Collectors.joining(", ")))));
   }
 
   private <Q, R> Future<R> atNext(
@@ -188,15 +186,14 @@ final class CatalogCalls {
     String nodeId = replicas.next();
     return call(nodeId, asked)
         .onSuccess(answer -> preferred = nodeId)
-        .recover(
-            failure -> {
-              ErrorCode code = Problems.codeOf(failure);
-              boolean mayHaveBegun =
-                  code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.DEADLINE_EXCEEDED;
-              boolean another = mayHaveBegun ? asked.repeatable() : code.retryable();
-              failures.add(failure);
-              return another ? atNext(asked, replicas, failures) : Future.failedFuture(failure);
-            });
+        .recover(failure -> {
+          ErrorCode code = Problems.codeOf(failure);
+          boolean mayHaveBegun =
+              code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.DEADLINE_EXCEEDED;
+          boolean another = mayHaveBegun ? asked.repeatable() : code.retryable();
+          failures.add(failure);
+          return another ? atNext(asked, replicas, failures) : Future.failedFuture(failure);
+        });
   }
 
   private <Q, R> Future<R> call(String nodeId, Asked<Q, R> asked) {

@@ -121,11 +121,8 @@ public final class CatalogClient {
   /** Looks up a user's first session whose id has a prefix. */
   public Future<Optional<SessionRecord>> session(int tenantId, String username, String idPrefix) {
     return list(CatalogKeys.session(tenantId, username, idPrefix), "", 1)
-        .map(
-            page ->
-                page.getRowsList().stream()
-                    .findFirst()
-                    .map(row -> parse(row, SessionRecord.parser())));
+        .map(page ->
+            page.getRowsList().stream().findFirst().map(row -> parse(row, SessionRecord.parser())));
   }
 
   /** Checks whether the catalog has a leader now, without waiting for one. */
@@ -159,14 +156,12 @@ public final class CatalogClient {
   private <T> Future<List<T>> pagesAfter(
       String prefix, String after, Parser<T> parser, List<T> found) {
     return list(prefix, after, MAX_LISTED)
-        .compose(
-            page -> {
-              found.addAll(parse(page, parser));
-              return page.getMore()
-                  ? pagesAfter(
-                      prefix, page.getRows(page.getRowsCount() - 1).getName(), parser, found)
-                  : Future.succeededFuture(found);
-            });
+        .compose(page -> {
+          found.addAll(parse(page, parser));
+          return page.getMore()
+              ? pagesAfter(prefix, page.getRows(page.getRowsCount() - 1).getName(), parser, found)
+              : Future.succeededFuture(found);
+        });
   }
 
   /** One record by its whole name. */
@@ -311,12 +306,9 @@ public final class CatalogClient {
     }
     return nodes
         .call(others.next().getNodeId(), asked.method(), asked.request(), asked.timeoutMs())
-        .recover(
-            next ->
-                atOtherNodes(
-                    asked,
-                    Problems.codeOf(next) == ErrorCode.UNAVAILABLE ? failure : next,
-                    others));
+        .recover(next ->
+            atOtherNodes(
+                asked, Problems.codeOf(next) == ErrorCode.UNAVAILABLE ? failure : next, others));
   }
 
   private static List<BackupInfo> parse(BackupList list) {
@@ -335,17 +327,15 @@ public final class CatalogClient {
   public Future<CatalogChanged> change(Actor actor, CatalogChange.Builder change) {
     CatalogChange request = change.setActor(actor).build();
     return once(request)
-        .onSuccess(
-            changed -> {
-              String trace = actor.getTraceparent();
-              if (!trace.isEmpty() && trace.equals(changed.getJob().getActor().getTraceparent())) {
-                tracedJobs.accept(changed.getJob());
-              }
-            })
-        .compose(
-            changed ->
-                untilShown(view -> new AppliedChange(request, changed).isIn(catalogs.tenants()))
-                    .map(changed));
+        .onSuccess(changed -> {
+          String trace = actor.getTraceparent();
+          if (!trace.isEmpty() && trace.equals(changed.getJob().getActor().getTraceparent())) {
+            tracedJobs.accept(changed.getJob());
+          }
+        })
+        .compose(changed ->
+            untilShown(view -> new AppliedChange(request, changed).isIn(catalogs.tenants()))
+                .map(changed));
   }
 
   /**
@@ -365,11 +355,10 @@ public final class CatalogClient {
    */
   public Future<Void> catchUp() {
     return Future.all(newest(CatalogKeys.NODES), newest(CatalogKeys.GROUPS))
-        .compose(
-            found -> {
-              long revision = Math.max(found.<Long>resultAt(0), found.<Long>resultAt(1));
-              return untilShown(view -> view.getRevision() >= revision);
-            })
+        .compose(found -> {
+          long revision = Math.max(found.<Long>resultAt(0), found.<Long>resultAt(1));
+          return untilShown(view -> view.getRevision() >= revision);
+        })
         .<Void>mapEmpty()
         .recover(Problems.on(ErrorCode.UNAVAILABLE, Future.succeededFuture()));
   }
@@ -377,12 +366,11 @@ public final class CatalogClient {
   /** The highest revision among the records with this name prefix. */
   private Future<Long> newest(String prefix) {
     return pollRecords(prefix, MAX_LISTED)
-        .map(
-            page ->
-                page.getRowsList().stream()
-                    .mapToLong(ListCatalogResponse.Row::getModRevision)
-                    .max()
-                    .orElse(0));
+        .map(page ->
+            page.getRowsList().stream()
+                .mapToLong(ListCatalogResponse.Row::getModRevision)
+                .max()
+                .orElse(0));
   }
 
   /**

@@ -32,11 +32,10 @@ public record DisplayNameReader(CatalogClient client, int tenantId) {
     }
     return lookup
         .apply(CatalogKeys.displayNames(tenantId, username), DisplayNameBucket.parser())
-        .map(
-            found ->
-                found
-                    .map(bucket -> ExternalAccess.displayName(bucket, username))
-                    .filter(name -> !name.isEmpty()));
+        .map(found ->
+            found
+                .map(bucket -> ExternalAccess.displayName(bucket, username))
+                .filter(name -> !name.isEmpty()));
   }
 
   /** All display names, sorted by user. */
@@ -47,17 +46,15 @@ public record DisplayNameReader(CatalogClient client, int tenantId) {
   private Future<Map<String, String>> addAll(String after, Map<String, String> names) {
     return client
         .list(CatalogKeys.displayNames(tenantId), after, PAGE_BUCKETS)
-        .compose(
-            page -> {
-              for (DisplayNameBucket bucket :
-                  CatalogClient.parse(page, DisplayNameBucket.parser())) {
-                bucket
-                    .getEntriesList()
-                    .forEach(entry -> names.put(entry.getUsername(), entry.getDisplayName()));
-              }
-              return page.getMore()
-                  ? addAll(page.getRows(page.getRowsCount() - 1).getName(), names)
-                  : Future.succeededFuture(names);
-            });
+        .compose(page -> {
+          for (DisplayNameBucket bucket : CatalogClient.parse(page, DisplayNameBucket.parser())) {
+            bucket
+                .getEntriesList()
+                .forEach(entry -> names.put(entry.getUsername(), entry.getDisplayName()));
+          }
+          return page.getMore()
+              ? addAll(page.getRows(page.getRowsCount() - 1).getName(), names)
+              : Future.succeededFuture(names);
+        });
   }
 }

@@ -14,26 +14,24 @@ public final class GrantRecords {
   public static List<GrantRecord> of(List<KeyGrant> grants) {
     return grants.stream()
         .map(KeyGrant::info)
-        .map(
-            grant ->
-                GrantRecord.newBuilder()
-                    .setRead(grant.read())
-                    .setWrite(grant.write())
-                    .setStart(ByteString.copyFrom(grant.start()))
-                    .setEnd(ByteString.copyFrom(grant.end()))
-                    .build())
+        .map(grant ->
+            GrantRecord.newBuilder()
+                .setRead(grant.read())
+                .setWrite(grant.write())
+                .setStart(ByteString.copyFrom(grant.start()))
+                .setEnd(ByteString.copyFrom(grant.end()))
+                .build())
         .toList();
   }
 
   public static List<KeyGrant> grantsOf(RoleRecord role) {
     return role.getGrantsList().stream()
-        .map(
-            grant ->
-                new GrantInfo(
-                    grant.getRead(),
-                    grant.getWrite(),
-                    grant.getStart().toByteArray(),
-                    grant.getEnd().toByteArray()))
+        .map(grant ->
+            new GrantInfo(
+                grant.getRead(),
+                grant.getWrite(),
+                grant.getStart().toByteArray(),
+                grant.getEnd().toByteArray()))
         .map(KeyGrant::of)
         .toList();
   }

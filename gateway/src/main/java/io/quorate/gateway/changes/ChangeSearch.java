@@ -88,24 +88,19 @@ final class ChangeSearch {
     tenant.groups().forEach(owner -> addWindow(owner, tenant.epoch(), Long.MAX_VALUE, below));
     tenant
         .formerOwners()
-        .forEach(
-            former ->
-                addWindow(
-                    former.shards(), ReadOperation.FORMER_OWNER, former.lastRevision(), below));
+        .forEach(former ->
+            addWindow(former.shards(), ReadOperation.FORMER_OWNER, former.lastRevision(), below));
     return drain()
-        .compose(
-            windows -> {
-              if (isPartial || thresholdMs() < completeSinceMs) {
-                tenant
-                    .groups()
-                    .forEach(
-                        owner ->
-                            steps.add(
-                                new Step(
-                                    owner, tenant.epoch(), new ChangeCursor.InRows(new byte[0]))));
-              }
-              return drain();
-            })
+        .compose(windows -> {
+          if (isPartial || thresholdMs() < completeSinceMs) {
+            tenant
+                .groups()
+                .forEach(owner ->
+                    steps.add(
+                        new Step(owner, tenant.epoch(), new ChangeCursor.InRows(new byte[0]))));
+          }
+          return drain();
+        })
         .map(rows -> new Result(found, revisions, completeSinceMs, isPartial));
   }
 

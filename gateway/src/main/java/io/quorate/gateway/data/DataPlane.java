@@ -175,11 +175,10 @@ public record DataPlane(
             posted.handle(caller, requestKey, body);
           } else {
             turnToParse(exchange, body)
-                .map(
-                    turn -> {
-                      posted.handle(caller, requestKey, body);
-                      return null;
-                    })
+                .map(turn -> {
+                  posted.handle(caller, requestKey, body);
+                  return null;
+                })
                 .onFailure(exchange::fail);
           }
         });
@@ -230,13 +229,12 @@ public record DataPlane(
     bodies.retain(exchange.tenantId(), body.length, turn);
     long latestNanos = halfwayTo(deadline());
     // A caller that has given up may already have sent the request again.
-    return turn.compose(
-        due ->
-            exchange.open() && nanoTime() - latestNanos < 0
-                ? Future.succeededFuture()
-                : Future.failedFuture(
-                    ErrorCode.OVERLOADED.error(
-                        "the tenant has too many large requests waiting at this gateway; retry later")));
+    return turn.compose(due ->
+        exchange.open() && nanoTime() - latestNanos < 0
+            ? Future.succeededFuture()
+            : Future.failedFuture(
+                ErrorCode.OVERLOADED.error(
+                    "the tenant has too many large requests waiting at this gateway; retry later")));
   }
 
   /**

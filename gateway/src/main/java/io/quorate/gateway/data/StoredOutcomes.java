@@ -63,11 +63,10 @@ record StoredOutcomes(
             .map(shard -> find(origin(earlier, shard), shard))
             .toList();
     return Future.all(lookUps)
-        .compose(
-            all ->
-                lookUps.stream().anyMatch(found -> found.result().isPresent())
-                    ? Future.succeededFuture(true)
-                    : hasBegunBefore(earlier));
+        .compose(all ->
+            lookUps.stream().anyMatch(found -> found.result().isPresent())
+                ? Future.succeededFuture(true)
+                : hasBegunBefore(earlier));
   }
 
   /** Stores a record at shard 0 for a request that has changed nothing there. */
@@ -107,15 +106,14 @@ record StoredOutcomes(
     }
     String name = isCandidate ? groupId : likelyGroupId;
     return Future.all(lookUps)
-        .compose(
-            all -> {
-              boolean isFound = isCandidate && (lookUps.isEmpty() || !outcomes.isEmpty());
-              if (!isFound && layout.hasPrevious()) {
-                return with(last, layout.previous(), name);
-              }
-              outcomes.put(name, last);
-              return Future.succeededFuture(outcomes);
-            });
+        .compose(all -> {
+          boolean isFound = isCandidate && (lookUps.isEmpty() || !outcomes.isEmpty());
+          if (!isFound && layout.hasPrevious()) {
+            return with(last, layout.previous(), name);
+          }
+          outcomes.put(name, last);
+          return Future.succeededFuture(outcomes);
+        });
   }
 
   private static long revisionOf(Outcome outcome) {
@@ -136,21 +134,19 @@ record StoredOutcomes(
     }
     long noLease = LeaseIds.none(shard);
     return sendInstead(origin, new Operation.KeepLease(origin.tenantId(), shard, 0, noLease))
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    Problems.codeOf(failure) == ErrorCode.OUTCOME_UNKNOWN
-                        ? ErrorCode.UNAVAILABLE.error(Problems.errorOf(failure).detail(), failure)
-                        : failure))
-        .map(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Refused refused)) {
-                return Optional.of(outcome);
-              } else if (refused.code() == ErrorCode.LEASE_NOT_FOUND) {
-                return Optional.empty();
-              }
-              throw Refusals.of(outcome);
-            });
+        .recover(failure ->
+            Future.failedFuture(
+                Problems.codeOf(failure) == ErrorCode.OUTCOME_UNKNOWN
+                    ? ErrorCode.UNAVAILABLE.error(Problems.errorOf(failure).detail(), failure)
+                    : failure))
+        .map(outcome -> {
+          if (!(outcome instanceof Outcome.Refused refused)) {
+            return Optional.of(outcome);
+          } else if (refused.code() == ErrorCode.LEASE_NOT_FOUND) {
+            return Optional.empty();
+          }
+          throw Refusals.of(outcome);
+        });
   }
 
   private Future<Outcome> sendInstead(WriteOrigin origin, Operation substitute) {

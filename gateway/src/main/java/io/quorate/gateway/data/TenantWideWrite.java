@@ -104,9 +104,8 @@ public final class TenantWideWrite {
     }
     return stored
         .ofLastWrite()
-        .compose(
-            last ->
-                last.map(found -> stored.with(found, route())).orElseGet(() -> writeAll(route)));
+        .compose(last ->
+            last.map(found -> stored.with(found, route())).orElseGet(() -> writeAll(route)));
   }
 
   private Future<SortedMap<String, Outcome>> writeAll(TenantRoute route) {
@@ -114,34 +113,31 @@ public final class TenantWideWrite {
     ShardLayout layout = route.layout(-1);
     return request
         .prepare(route)
-        .compose(
-            prepared -> {
-              List<Future<?>> others = new ArrayList<>();
-              for (GroupShards group : layout.groups()) {
-                if (group.shards()[0] != 0) {
-                  others.add(write(route, layout, group.shards()[0], outcomes));
-                }
-              }
-              return Future.join(others);
-            })
+        .compose(prepared -> {
+          List<Future<?>> others = new ArrayList<>();
+          for (GroupShards group : layout.groups()) {
+            if (group.shards()[0] != 0) {
+              others.add(write(route, layout, group.shards()[0], outcomes));
+            }
+          }
+          return Future.join(others);
+        })
         .compose(others -> write(route, layout, 0, outcomes))
-        .compose(
-            rejection ->
-                rejection.isEmpty()
-                    ? Future.succeededFuture()
-                    : close(route, rejection.get(), outcomes))
-        .transform(
-            ended -> {
-              if (ended.succeeded()) {
-                return Future.succeededFuture(outcomes);
-              }
-              boolean mayResend =
-                  requestKey.key() != null
-                      && Problems.codeOf(ended.cause()) == ErrorCode.OUTCOME_UNKNOWN
-                      && route().epoch() != route.epoch();
-              return Future.failedFuture(
-                  mayResend ? ErrorCode.STALE_EPOCH.error("the shards have moved") : ended.cause());
-            });
+        .compose(rejection ->
+            rejection.isEmpty()
+                ? Future.succeededFuture()
+                : close(route, rejection.get(), outcomes))
+        .transform(ended -> {
+          if (ended.succeeded()) {
+            return Future.succeededFuture(outcomes);
+          }
+          boolean mayResend =
+              requestKey.key() != null
+                  && Problems.codeOf(ended.cause()) == ErrorCode.OUTCOME_UNKNOWN
+                  && route().epoch() != route.epoch();
+          return Future.failedFuture(
+              mayResend ? ErrorCode.STALE_EPOCH.error("the shards have moved") : ended.cause());
+        });
   }
 
   /** Writes to one group, and returns its rejection if that is tolerated. */
@@ -150,25 +146,21 @@ public final class TenantWideWrite {
     WriteOrigin origin = stored.origin(layout, shard).within(route.epoch());
     return dispatcher
         .write(origin, request.at(shard), deadlineNanos)
-        .andThen(
-            reply ->
-                mayBeApplied |=
-                    reply.failed()
-                        && Problems.codeOf(reply.cause()).fate() == ErrorCode.Fate.UNKNOWN)
-        .compose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Refused refused)) {
-                isApplied = true;
-                outcomes.put(route.groupOf(shard).groupId(), outcome);
-                return Future.succeededFuture(Optional.empty());
-              }
-              return isTolerated(refused.code(), layout, shard)
-                  .compose(
-                      tolerated ->
-                          tolerated
-                              ? Future.succeededFuture(Optional.of(outcome))
-                              : Future.failedFuture(Refusals.of(outcome)));
-            });
+        .andThen(reply ->
+            mayBeApplied |=
+                reply.failed() && Problems.codeOf(reply.cause()).fate() == ErrorCode.Fate.UNKNOWN)
+        .compose(outcome -> {
+          if (!(outcome instanceof Outcome.Refused refused)) {
+            isApplied = true;
+            outcomes.put(route.groupOf(shard).groupId(), outcome);
+            return Future.succeededFuture(Optional.empty());
+          }
+          return isTolerated(refused.code(), layout, shard)
+              .compose(tolerated ->
+                  tolerated
+                      ? Future.succeededFuture(Optional.of(outcome))
+                      : Future.failedFuture(Refusals.of(outcome)));
+        });
   }
 
   private Future<Boolean> isTolerated(ErrorCode rejection, ShardLayout layout, int shard) {

@@ -72,13 +72,12 @@ public final class DeliveryMonitor {
     for (WatchedKeys keys : List.copyOf(halted)) {
       count(keys, watched.containsKey(keys));
     }
-    watched.forEach(
-        (keys, changedAt) -> {
-          Positions before = queuedAt.put(keys, changedAt);
-          if (before == null || !before.equalTo(changedAt)) {
-            pending.add(keys);
-          }
-        });
+    watched.forEach((keys, changedAt) -> {
+      Positions before = queuedAt.put(keys, changedAt);
+      if (before == null || !before.equalTo(changedAt)) {
+        pending.add(keys);
+      }
+    });
     Set<Integer> tenants = new HashSet<>();
     List<Future<?>> reads = new ArrayList<>();
     for (WatchedKeys keys : List.copyOf(pending)) {
@@ -110,11 +109,10 @@ public final class DeliveryMonitor {
                 Scanner.begin(dispatcher, keys.tenantId(), folder.range(), false)
                     .next(new Scanner.Budget(MAX_ROWS, MAX_BYTES, deadlineNanos, TIMEOUT_NANOS)))
         .onSuccess(scanned -> count(keys, folder.isHalted(scanned)))
-        .onFailure(
-            error -> {
-              LOG.debug("delivery not readable, retrying tenant_id={}", keys.tenantId(), error);
-              pending.add(keys);
-            });
+        .onFailure(error -> {
+          LOG.debug("delivery not readable, retrying tenant_id={}", keys.tenantId(), error);
+          pending.add(keys);
+        });
   }
 
   /** The log leaves out the prefix, because the names of keys belong to the tenant. */

@@ -28,10 +28,9 @@ final class TenantRouting {
         tenants
             .find(tenantId)
             .filter(known -> known.getShards() > 0)
-            .orElseThrow(
-                () ->
-                    ErrorCode.UNAVAILABLE.error(
-                        "the routing table has no entry for this tenant; retry in a few seconds"));
+            .orElseThrow(() ->
+                ErrorCode.UNAVAILABLE.error(
+                    "the routing table has no entry for this tenant; retry in a few seconds"));
     JsonArray ranges = new JsonArray();
     Set<String> groupIds = new TreeSet<>();
     for (ShardRangeRecord range : tenants.routes(tenantId)) {

@@ -93,11 +93,10 @@ final class CallAdmission {
       start(transport, endpoint, caller);
     } else {
       request.pause();
-      caller.onComplete(
-          known -> {
-            start(transport, endpoint, known);
-            request.resume();
-          });
+      caller.onComplete(known -> {
+        start(transport, endpoint, known);
+        request.resume();
+      });
     }
   }
 
@@ -152,13 +151,12 @@ final class CallAdmission {
     if (endpoint.shape() == Endpoint.Shape.UNARY) {
       long begunNanos = plane.nanoTime();
       call.responses()
-          .whenOver(
-              () ->
-                  limits.completed(
-                      tenantId,
-                      endpoint.kind(),
-                      call.responses().status(),
-                      plane.nanoTime() - begunNanos));
+          .whenOver(() ->
+              limits.completed(
+                  tenantId,
+                  endpoint.kind(),
+                  call.responses().status(),
+                  plane.nanoTime() - begunNanos));
     } else {
       transport.allowSilence();
     }
@@ -174,13 +172,12 @@ final class CallAdmission {
         endpoint.prototype(),
         message ->
             admit(endpoint, call, message)
-                .compose(
-                    admitted -> {
-                      if (usesSharedCa) {
-                        SharedCaOwners.check(call.principal(), endpoint.kind(), message);
-                      }
-                      return handler.apply(message).mapEmpty();
-                    }),
+                .compose(admitted -> {
+                  if (usesSharedCa) {
+                    SharedCaOwners.check(call.principal(), endpoint.kind(), message);
+                  }
+                  return handler.apply(message).mapEmpty();
+                }),
         () -> {
           if (handler instanceof Endpoint.Ending ending) {
             ending.requestsEnded();
@@ -197,13 +194,12 @@ final class CallAdmission {
         (endpoint.kind() == RouteClass.WATCH ? events : plane.answers()).of(tenantId);
     boolean isUnary = endpoint.shape() == Endpoint.Shape.UNARY;
     call.responses()
-        .meter(
-            (written, bytes) -> {
-              limits.transferred(tenantId, priority, 0, bytes);
-              if (!isUnary || bytes > DataPlane.SMALL_RESPONSE_BYTES) {
-                unread.sending(bytes, written);
-              }
-            });
+        .meter((written, bytes) -> {
+          limits.transferred(tenantId, priority, 0, bytes);
+          if (!isUnary || bytes > DataPlane.SMALL_RESPONSE_BYTES) {
+            unread.sending(bytes, written);
+          }
+        });
   }
 
   private Future<?> admit(Endpoint<?> endpoint, EtcdCall call, Message request) {

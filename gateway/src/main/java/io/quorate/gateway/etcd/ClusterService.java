@@ -86,22 +86,21 @@ record ClusterService(TenantStore store, TenantIndex tenants, EtcdConfig config)
 
   private Future<StatusResponse> status(EtcdCall call) {
     return state(call)
-        .map(
-            state ->
-                StatusResponse.newBuilder()
-                    .setHeader(call.header(state.revision()))
-                    .setVersion(VERSION)
-                    .setStorageVersion(CLUSTER_VERSION)
-                    // Clients divide by the size.
-                    .setDbSize(Math.max(1, state.bytes()))
-                    .setDbSizeInUse(Math.max(1, state.bytes()))
-                    .setDbSizeQuota(quotaBytes(call))
-                    .setLeader(call.memberId(0))
-                    .setRaftTerm(EtcdCall.RAFT_TERM)
-                    .setRaftIndex(state.revision())
-                    .setRaftAppliedIndex(state.revision())
-                    .addAllErrors(isFull(call, state) ? List.of("alarm:NOSPACE") : List.of())
-                    .build());
+        .map(state ->
+            StatusResponse.newBuilder()
+                .setHeader(call.header(state.revision()))
+                .setVersion(VERSION)
+                .setStorageVersion(CLUSTER_VERSION)
+                // Clients divide by the size.
+                .setDbSize(Math.max(1, state.bytes()))
+                .setDbSizeInUse(Math.max(1, state.bytes()))
+                .setDbSizeQuota(quotaBytes(call))
+                .setLeader(call.memberId(0))
+                .setRaftTerm(EtcdCall.RAFT_TERM)
+                .setRaftIndex(state.revision())
+                .setRaftAppliedIndex(state.revision())
+                .addAllErrors(isFull(call, state) ? List.of("alarm:NOSPACE") : List.of())
+                .build());
   }
 
   /** The only alarm is that of a full quota. It ends by itself, so disarming it does nothing. */
@@ -110,17 +109,16 @@ record ClusterService(TenantStore store, TenantIndex tenants, EtcdConfig config)
       throw EtcdException.own(GrpcStatus.UNIMPLEMENTED, "clients can't raise alarms");
     }
     return state(call)
-        .map(
-            state -> {
-              AlarmResponse.Builder response =
-                  AlarmResponse.newBuilder().setHeader(call.header(state.revision()));
-              if (request.getAction() == AlarmRequest.Action.GET && isFull(call, state)) {
-                response.addAlarms(
-                    AlarmResponse.Alarm.newBuilder()
-                        .setMemberID(call.memberId(0))
-                        .setAlarm(AlarmType.NOSPACE));
-              }
-              return response.build();
-            });
+        .map(state -> {
+          AlarmResponse.Builder response =
+              AlarmResponse.newBuilder().setHeader(call.header(state.revision()));
+          if (request.getAction() == AlarmRequest.Action.GET && isFull(call, state)) {
+            response.addAlarms(
+                AlarmResponse.Alarm.newBuilder()
+                    .setMemberID(call.memberId(0))
+                    .setAlarm(AlarmType.NOSPACE));
+          }
+          return response.build();
+        });
   }
 }

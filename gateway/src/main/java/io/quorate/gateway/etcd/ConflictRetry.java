@@ -25,11 +25,10 @@ final class ConflictRetry {
   private static <T> Future<T> run(Supplier<Future<T>> update, int attempt) {
     return update
         .get()
-        .recover(
-            failure ->
-                attempt < MAX_ATTEMPTS && Problems.codeOf(failure) == ErrorCode.CONFLICT
-                    ? pause(attempt).compose(over -> run(update, attempt + 1))
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            attempt < MAX_ATTEMPTS && Problems.codeOf(failure) == ErrorCode.CONFLICT
+                ? pause(attempt).compose(over -> run(update, attempt + 1))
+                : Future.failedFuture(failure));
   }
 
   private static Future<?> pause(int attempt) {

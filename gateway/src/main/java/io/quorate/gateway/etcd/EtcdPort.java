@@ -137,13 +137,12 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     // A client without a valid certificate learns the reason from its first request.
     callers
         .identify(connection)
-        .onSuccess(
-            caller -> {
-              if (NettyChannels.of(connection).isOpen()
-                  && parts.limits().connect(caller.tenantId(), connection)) {
-                GuardedConnection.of(connection).identified();
-              }
-            });
+        .onSuccess(caller -> {
+          if (NettyChannels.of(connection).isOpen()
+              && parts.limits().connect(caller.tenantId(), connection)) {
+            GuardedConnection.of(connection).identified();
+          }
+        });
   }
 
   @Override
@@ -200,13 +199,12 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     long begunNanos = System.nanoTime();
     Span span = parts.traces().begin(transport.request(), kind);
     Responses responses = transport.responses();
-    responses.whenOver(
-        () -> {
-          parts.metrics().request(kind, responses.status(), System.nanoTime() - begunNanos);
-          if (span != null) {
-            Traces.end(span, responses.status());
-          }
-        });
+    responses.whenOver(() -> {
+      parts.metrics().request(kind, responses.status(), System.nanoTime() - begunNanos);
+      if (span != null) {
+        Traces.end(span, responses.status());
+      }
+    });
   }
 
   /** Ends the streams and the waits for locks, which would block a shutdown. */

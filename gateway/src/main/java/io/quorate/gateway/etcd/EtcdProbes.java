@@ -78,9 +78,8 @@ record EtcdProbes(Callers callers, TenantStore store, BooleanSupplier isReady) {
           }
           return problem(transport.request())
               .map(problem -> problem.isEmpty() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
-              .onSuccess(
-                  status ->
-                      responses.end(HealthCheckResponse.newBuilder().setStatus(status).build()));
+              .onSuccess(status ->
+                  responses.end(HealthCheckResponse.newBuilder().setStatus(status).build()));
         },
         () -> responses.fail(CallAdmission.noRequest()));
   }

@@ -131,11 +131,10 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
             .flatMap(one -> one.changes().stream())
             .toList();
     sent =
-        sent.compose(
-                before ->
-                    lacksPrevious(revisions)
-                        ? past.withPreviousValues(call.tenantId(), changes)
-                        : Future.succeededFuture(changes))
+        sent.compose(before ->
+                lacksPrevious(revisions)
+                    ? past.withPreviousValues(call.tenantId(), changes)
+                    : Future.succeededFuture(changes))
             .onSuccess(this::send)
             // The client resumes after the last event that it has received.
             .onFailure(failure -> call.responses().stop(EtcdError.TIMEOUT.exception()));
@@ -173,12 +172,11 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
 
   /** Ends the watch after its pending events, unless it is closed. */
   void fail(Throwable why) {
-    sent.onSuccess(
-        all -> {
-          if (!isClosed) {
-            whenEnded.accept(why);
-          }
-        });
+    sent.onSuccess(all -> {
+      if (!isClosed) {
+        whenEnded.accept(why);
+      }
+    });
   }
 
   /** Other watches share the stream, which disconnects a client that does not read by itself. */

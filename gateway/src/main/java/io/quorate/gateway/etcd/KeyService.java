@@ -75,11 +75,8 @@ record KeyService(
         || request.getIgnoreLease()
         || request.getLease() != 0) {
       return only(call, RequestOp.newBuilder().setRequestPut(request))
-          .map(
-              txn ->
-                  txn.getResponses(0).getResponsePut().toBuilder()
-                      .setHeader(txn.getHeader())
-                      .build());
+          .map(txn ->
+              txn.getResponses(0).getResponsePut().toBuilder().setHeader(txn.getHeader()).build());
     }
     byte[] key = Messages.key(request.getKey());
     Authorizer.requireWrite(call.principal(), key);
@@ -89,19 +86,17 @@ record KeyService(
             RequestKey.of(call.principal(), "").only(),
             new Operation.Put(
                 call.tenantId(), 0, 0, Condition.ALWAYS, key, request.getValue().toByteArray()))
-        .map(
-            written ->
-                PutResponse.newBuilder().setHeader(call.header(written.modRevision())).build());
+        .map(written ->
+            PutResponse.newBuilder().setHeader(call.header(written.modRevision())).build());
   }
 
   Future<DeleteRangeResponse> delete(EtcdCall call, DeleteRangeRequest request) {
     Messages.requireKey(request.getKey());
     return only(call, RequestOp.newBuilder().setRequestDeleteRange(request))
-        .map(
-            txn ->
-                txn.getResponses(0).getResponseDeleteRange().toBuilder()
-                    .setHeader(txn.getHeader())
-                    .build());
+        .map(txn ->
+            txn.getResponses(0).getResponseDeleteRange().toBuilder()
+                .setHeader(txn.getHeader())
+                .build());
   }
 
   private Future<TxnResponse> only(EtcdCall call, RequestOp.Builder operation) {
@@ -113,9 +108,8 @@ record KeyService(
     if (request.getCompareCount() + request.getSuccessCount() + request.getFailureCount() == 0) {
       return store
           .revision(call.tenantId())
-          .map(
-              now ->
-                  TxnResponse.newBuilder().setHeader(call.header(now)).setSucceeded(true).build());
+          .map(now ->
+              TxnResponse.newBuilder().setHeader(call.header(now)).setSucceeded(true).build());
     }
     List<RangeRequest> pastReads = new ArrayList<>(0);
     addPastReads(request, pastReads);
@@ -146,15 +140,14 @@ record KeyService(
     return ranges
         .read(call, Messages.query(request), request.getRevision())
         .map(Ranges.Found::rows)
-        .transform(
-            read -> {
-              ErrorCode code = read.failed() ? Problems.codeOf(read.cause()) : null;
-              return code == null
-                      || code == ErrorCode.REVISION_COMPACTED
-                      || code == ErrorCode.REVISION_IN_FUTURE
-                  ? Future.succeededFuture(read)
-                  : Future.failedFuture(read.cause());
-            });
+        .transform(read -> {
+          ErrorCode code = read.failed() ? Problems.codeOf(read.cause()) : null;
+          return code == null
+                  || code == ErrorCode.REVISION_COMPACTED
+                  || code == ErrorCode.REVISION_IN_FUTURE
+              ? Future.succeededFuture(read)
+              : Future.failedFuture(read.cause());
+        });
   }
 
   private Future<TxnResponse> commit(
@@ -164,16 +157,14 @@ record KeyService(
     SocketAddress remote = call.transport().request().remoteAddress();
     RequestKey unnamed = RequestKey.of(call.principal(), "");
     return store
-        .retried(
-            deadline ->
-                Future.succeededFuture()
-                    .compose(now -> transactions.commit(caller, remote, unnamed, txn, deadline)))
-        .map(
-            committed ->
-                translation
-                    .response(request, committed)
-                    .setHeader(call.header(committed.revision()))
-                    .build())
+        .retried(deadline ->
+            Future.succeededFuture()
+                .compose(now -> transactions.commit(caller, remote, unnamed, txn, deadline)))
+        .map(committed ->
+            translation
+                .response(request, committed)
+                .setHeader(call.header(committed.revision()))
+                .build())
         .recover(failure -> inSteps(call, request, failure));
   }
 
@@ -200,14 +191,13 @@ record KeyService(
     return deletion
         .reserveStep()
         .compose(room -> txn(call, rest.build()))
-        .compose(
-            compared -> {
-              boolean succeeded = compared.getSucceeded();
-              return (succeeded ? inSuccess : inFailure)
-                  ? deletion.run(
-                      succeeded ? request.getSuccessList() : request.getFailureList(), compared)
-                  : Future.succeededFuture(compared);
-            });
+        .compose(compared -> {
+          boolean succeeded = compared.getSucceeded();
+          return (succeeded ? inSuccess : inFailure)
+              ? deletion.run(
+                  succeeded ? request.getSuccessList() : request.getFailureList(), compared)
+              : Future.succeededFuture(compared);
+        });
   }
 
   private static Throwable explained(Throwable failure) {
@@ -233,22 +223,20 @@ record KeyService(
     if (revision == 0) {
       return store
           .state(call.tenantId(), false)
-          .compose(
-              state ->
-                  state.compactRevision() > 0 || request.getRevision() < 0
-                      ? EtcdError.COMPACTED.failure()
-                      : Future.succeededFuture(call.response(state.revision())));
+          .compose(state ->
+              state.compactRevision() > 0 || request.getRevision() < 0
+                  ? EtcdError.COMPACTED.failure()
+                  : Future.succeededFuture(call.response(state.revision())));
     }
     RequestKey unnamed = RequestKey.of(call.principal(), "");
     return new TenantCompaction(plane.dispatcher(), unnamed, revision, 0, plane.deadline())
         .completed(
             store
                 .revise(call.tenantId(), Operation.Revise.Action.COMPACT, revision)
-                .onSuccess(
-                    now ->
-                        journal.compacted(
-                            KeyEvents.actor(caller, call.transport().request().remoteAddress()),
-                            revision)))
+                .onSuccess(now ->
+                    journal.compacted(
+                        KeyEvents.actor(caller, call.transport().request().remoteAddress()),
+                        revision)))
         .map(call::response);
   }
 }

@@ -79,11 +79,10 @@ final class LargeDeletion implements SteppedDeletion.Store {
   static boolean mayRun(TxnRequest request, List<RequestOp> branch) {
     return !branch.isEmpty()
         && branch.stream()
-            .allMatch(
-                operation ->
-                    operation.hasRequestDeleteRange()
-                        && request.getCompareList().stream()
-                            .noneMatch(compare -> reads(compare, rangeOf(operation))));
+            .allMatch(operation ->
+                operation.hasRequestDeleteRange()
+                    && request.getCompareList().stream()
+                        .noneMatch(compare -> reads(compare, rangeOf(operation))));
   }
 
   private static boolean reads(TxnCompare compare, KeyRange deleted) {
@@ -101,11 +100,10 @@ final class LargeDeletion implements SteppedDeletion.Store {
    * for the group, so this bounds the memory of concurrent deletions.
    */
   Future<?> reserveStep() {
-    return store.retried(
-        deadline ->
-            call.tryHold(STEP_BYTES)
-                ? Future.succeededFuture()
-                : Future.failedFuture(DataPlane.noRoom()));
+    return store.retried(deadline ->
+        call.tryHold(STEP_BYTES)
+            ? Future.succeededFuture()
+            : Future.failedFuture(DataPlane.noRoom()));
   }
 
   /**
@@ -118,10 +116,9 @@ final class LargeDeletion implements SteppedDeletion.Store {
     revision = comparedAt;
     TxnResponse.Builder response = compared.toBuilder();
     return Loops.forEach(branch, this::reserveResponse)
-        .compose(
-            reserved ->
-                Loops.forEach(branch, operation -> delete(operation, comparedAt, response))
-                    .recover(failure -> Future.failedFuture(explained(failure))))
+        .compose(reserved ->
+            Loops.forEach(branch, operation -> delete(operation, comparedAt, response))
+                .recover(failure -> Future.failedFuture(explained(failure))))
         .compose(all -> plane.loop().inTurn(call.tenantId(), responseBytes, response))
         .map(turn -> response.setHeader(call.header(revision)).build());
   }
@@ -156,15 +153,14 @@ final class LargeDeletion implements SteppedDeletion.Store {
     return deletion
         .run()
         .andThen(ended -> audit(range, deletion.deleted(), ended.cause()))
-        .map(
-            done -> {
-              DeleteRangeResponse.Builder result =
-                  DeleteRangeResponse.newBuilder()
-                      .setHeader(ResponseHeader.newBuilder().setRevision(revision))
-                      .setDeleted(deletion.deleted());
-              deletion.rows().forEach(row -> result.addPrevKvs(Messages.keyValue(row)));
-              return response.addResponsesBuilder().setResponseDeleteRange(result);
-            });
+        .map(done -> {
+          DeleteRangeResponse.Builder result =
+              DeleteRangeResponse.newBuilder()
+                  .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                  .setDeleted(deletion.deleted());
+          deletion.rows().forEach(row -> result.addPrevKvs(Messages.keyValue(row)));
+          return response.addResponsesBuilder().setResponseDeleteRange(result);
+        });
   }
 
   private void audit(KeyRange range, long keys, @Nullable Throwable failure) {
@@ -209,9 +205,8 @@ final class LargeDeletion implements SteppedDeletion.Store {
     plane.rateLimit().more(call.tenantId(), 1);
     WriteOrigin origin = requestKey.part(steps++);
     return store
-        .retried(
-            deadline ->
-                plane.dispatcher().transact(origin, step, deadline).map(Refusals::committed))
+        .retried(deadline ->
+            plane.dispatcher().transact(origin, step, deadline).map(Refusals::committed))
         .onSuccess(this::committed);
   }
 

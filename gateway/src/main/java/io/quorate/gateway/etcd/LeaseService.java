@@ -70,23 +70,21 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
 
   /** The errors of a read promise that nothing was applied, which is wrong after a write. */
   private static <T> Future<T> afterWrite(Future<T> read) {
-    return read.recover(
-        failure ->
-            failure instanceof QuorateException
-                ? EtcdError.TIMEOUT.failure()
-                : Future.failedFuture(failure));
+    return read.recover(failure ->
+        failure instanceof QuorateException
+            ? EtcdError.TIMEOUT.failure()
+            : Future.failedFuture(failure));
   }
 
   private Future<LeaseResponse> response(EtcdCall call, long id, long seconds) {
     return store
         .revision(call.tenantId())
-        .map(
-            now ->
-                LeaseResponse.newBuilder()
-                    .setHeader(call.header(now))
-                    .setID(id)
-                    .setTTL(seconds)
-                    .build());
+        .map(now ->
+            LeaseResponse.newBuilder()
+                .setHeader(call.header(now))
+                .setID(id)
+                .setTTL(seconds)
+                .build());
   }
 
   /** Fails with LEASE_NOT_FOUND for an id that no lease can have. */
@@ -105,22 +103,20 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
     long id = LeaseIds.ofEtcd(request.getID());
     return requireRights(call, id)
         .compose(may -> store.retried(deadline -> leases.revoke(unnamed, id, deadline)))
-        .compose(
-            deleted ->
-                deleted < Limits.MAX_DELETE_STEP
-                    ? Future.succeededFuture()
-                    : afterWrite(untilEnded(call, id)))
+        .compose(deleted ->
+            deleted < Limits.MAX_DELETE_STEP
+                ? Future.succeededFuture()
+                : afterWrite(untilEnded(call, id)))
         .compose(ended -> afterWrite(store.revision(call.tenantId())))
         .map(call::response);
   }
 
   /** Waits for the further steps in which the group deletes the keys of a large lease. */
   private Future<Void> untilEnded(EtcdCall call, long id) {
-    return Loops.whileTrue(
-        () ->
-            call.responses().isOver()
-                ? EtcdError.STOPPED.failure()
-                : store.after(ENDING_POLL_MS).compose(due -> store.isEnding(call.tenantId(), id)));
+    return Loops.whileTrue(() ->
+        call.responses().isOver()
+            ? EtcdError.STOPPED.failure()
+            : store.after(ENDING_POLL_MS).compose(due -> store.isEnding(call.tenantId(), id)));
   }
 
   private Future<LeaseResponse> renew(EtcdCall call, long requestedId) {
@@ -188,18 +184,17 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
             ReadResult.LeaseFound.class,
             call.tenantId(),
             epoch -> new ReadOperation.Lease(call.tenantId(), 0, epoch, id, keys, after))
-        .map(
-            found -> {
-              response
-                  .setTTL(found.lease().remainingMs() / 1_000)
-                  .setGrantedTTL(found.lease().ttlMs() / 1_000);
-              call.hold(found.keys().stream().mapToLong(key -> key.key().length).sum());
-              for (LeaseKey key : found.keys()) {
-                Authorizer.requireRead(caller, key.key());
-                response.addKeys(Messages.wrap(key.key()));
-              }
-              return found.more() && !found.keys().isEmpty();
-            });
+        .map(found -> {
+          response
+              .setTTL(found.lease().remainingMs() / 1_000)
+              .setGrantedTTL(found.lease().ttlMs() / 1_000);
+          call.hold(found.keys().stream().mapToLong(key -> key.key().length).sum());
+          for (LeaseKey key : found.keys()) {
+            Authorizer.requireRead(caller, key.key());
+            response.addKeys(Messages.wrap(key.key()));
+          }
+          return found.more() && !found.keys().isEmpty();
+        });
   }
 
   private Future<LeaseLeasesResponse> list(EtcdCall call, EmptyRequest unused) {
@@ -218,14 +213,12 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
             ReadResult.LeasePage.class,
             tenantId,
             epoch -> new ReadOperation.Leases(tenantId, 0, epoch, after, Limits.MAX_LEASE_PAGE))
-        .map(
-            page -> {
-              page.leases()
-                  .forEach(
-                      lease ->
-                          response.addLeases(
-                              LeaseLeasesResponse.Status.newBuilder().setID(lease.leaseId())));
-              return page.more() && !page.leases().isEmpty();
-            });
+        .map(page -> {
+          page.leases()
+              .forEach(lease ->
+                  response.addLeases(
+                      LeaseLeasesResponse.Status.newBuilder().setID(lease.leaseId())));
+          return page.more() && !page.leases().isEmpty();
+        });
   }
 }

@@ -32,17 +32,16 @@ record PastChanges(TenantStore store, BufferBudget budget) {
                         .map(TenantStore::entryOf)
                         .recover(
                             Problems.on(ErrorCode.REVISION_COMPACTED, Future.succeededFuture()))
-                        .map(
-                            previous -> {
-                              room.sending(previous == null ? 0 : previous.bytes(), done.future());
-                              return new Change(
-                                  change.key(),
-                                  change.revision(),
-                                  change.put(),
-                                  previous,
-                                  previous != null,
-                                  change.deleted());
-                            }))
+                        .map(previous -> {
+                          room.sending(previous == null ? 0 : previous.bytes(), done.future());
+                          return new Change(
+                              change.key(),
+                              change.revision(),
+                              change.put(),
+                              previous,
+                              previous != null,
+                              change.deleted());
+                        }))
         .onComplete(ended -> done.complete());
   }
 
@@ -68,11 +67,10 @@ record PastChanges(TenantStore store, BufferBudget budget) {
                       .map(read)
                       .toList();
               return Future.join(reads)
-                  .map(
-                      joined -> {
-                        reads.forEach(one -> all.add(one.result()));
-                        return all.size() < items.size();
-                      });
+                  .map(joined -> {
+                    reads.forEach(one -> all.add(one.result()));
+                    return all.size() < items.size();
+                  });
             })
         .map(all);
   }

@@ -89,12 +89,11 @@ record QueueService(
                 .setName(request.getName())
                 .setLease(request.getLease())
                 .build())
-        .map(
-            won ->
-                LockResponse.newBuilder()
-                    .setHeader(won.getHeader())
-                    .setKey(won.getLeader().getKey())
-                    .build());
+        .map(won ->
+            LockResponse.newBuilder()
+                .setHeader(won.getHeader())
+                .setKey(won.getLeader().getKey())
+                .build());
   }
 
   private Future<HeaderResponse> unlock(EtcdCall call, UnlockRequest request) {
@@ -116,14 +115,12 @@ record QueueService(
                 .grant(call, LeaseGrantRequest.newBuilder().setTTL(DEFAULT_TTL_SECONDS).build())
                 .map(LeaseResponse::getID);
     return lease
-        .compose(
-            id ->
-                enter(
-                    call,
-                    request,
-                    Messages.wrap(queue.start())
-                        .concat(ByteString.copyFromUtf8(Long.toHexString(id))),
-                    id))
+        .compose(id ->
+            enter(
+                call,
+                request,
+                Messages.wrap(queue.start()).concat(ByteString.copyFromUtf8(Long.toHexString(id))),
+                id))
         .compose(own -> awaitTurn(call, queue, own).onFailure(failure -> leave(call, own)));
   }
 
@@ -153,19 +150,17 @@ record QueueService(
                     .setRequestTxn(TxnRequest.newBuilder().addCompare(differs).addSuccess(put)))
             .build();
     return kv.txn(call, txn)
-        .map(
-            done ->
-                done.getSucceeded()
-                    ? done.getHeader().getRevision()
-                    : done.getResponses(0).getResponseRange().getKvs(0).getCreateRevision())
-        .map(
-            created ->
-                LeaderKey.newBuilder()
-                    .setName(request.getName())
-                    .setKey(key)
-                    .setRev(created)
-                    .setLease(lease)
-                    .build());
+        .map(done ->
+            done.getSucceeded()
+                ? done.getHeader().getRevision()
+                : done.getResponses(0).getResponseRange().getKvs(0).getCreateRevision())
+        .map(created ->
+            LeaderKey.newBuilder()
+                .setName(request.getName())
+                .setKey(key)
+                .setRev(created)
+                .setLease(lease)
+                .build());
   }
 
   private static RequestOp put(ByteString key, ByteString value, long lease) {
@@ -187,11 +182,10 @@ record QueueService(
    */
   private Future<CampaignResponse> awaitTurn(EtcdCall call, KeyRange queue, LeaderKey own) {
     CampaignResponse.Builder turn = CampaignResponse.newBuilder().setLeader(own);
-    return Loops.whileTrue(
-            () ->
-                ranges
-                    .read(call, lastTwo(queue, turn.getLeader().getRev()), 0)
-                    .compose(found -> awaitPredecessor(call, found, turn)))
+    return Loops.whileTrue(() ->
+            ranges
+                .read(call, lastTwo(queue, turn.getLeader().getRev()), 0)
+                .compose(found -> awaitPredecessor(call, found, turn)))
         .map(done -> turn.build());
   }
 
@@ -216,13 +210,12 @@ record QueueService(
     if (keys.isEmpty() || keys.get(0).createRevision() != turn.getLeader().getRev()) {
       return renumbered
           .find(call, turn.getLeader())
-          .map(
-              current -> {
-                turn.setLeader(
-                    current.orElseThrow(
-                        () -> new EtcdException(GrpcStatus.UNKNOWN, "mutex: session is expired")));
-                return true;
-              });
+          .map(current -> {
+            turn.setLeader(
+                current.orElseThrow(
+                    () -> new EtcdException(GrpcStatus.UNKNOWN, "mutex: session is expired")));
+            return true;
+          });
     } else if (keys.size() == 1) {
       return call.responses().isOver()
           ? EtcdError.STOPPED.failure()
@@ -236,11 +229,10 @@ record QueueService(
   private void leave(EtcdCall call, LeaderKey own) {
     Future.succeededFuture()
         .compose(now -> resign(call, ResignRequest.newBuilder().setLeader(own).build()))
-        .onFailure(
-            failure ->
-                log.info(
-                    "key of a waiter not deleted, it expires with its lease error={}",
-                    failure.getMessage()));
+        .onFailure(failure ->
+            log.info(
+                "key of a waiter not deleted, it expires with its lease error={}",
+                failure.getMessage()));
   }
 
   /**
@@ -259,17 +251,15 @@ record QueueService(
       throw new EtcdException(GrpcStatus.UNKNOWN, "\"leader\" field must be provided");
     }
     return ifCreatedAt(call, leader, operation)
-        .compose(
-            done ->
-                done.getSucceeded()
-                    ? Future.succeededFuture(done)
-                    : findRenumbered
-                        .get()
-                        .compose(
-                            current ->
-                                current.isEmpty()
-                                    ? Future.succeededFuture(done)
-                                    : ifCreatedAt(call, current.get(), operation)));
+        .compose(done ->
+            done.getSucceeded()
+                ? Future.succeededFuture(done)
+                : findRenumbered
+                    .get()
+                    .compose(current ->
+                        current.isEmpty()
+                            ? Future.succeededFuture(done)
+                            : ifCreatedAt(call, current.get(), operation)));
   }
 
   /** Keeps a key only if it leads, because a recovery can bring back an earlier leader's key. */
@@ -301,13 +291,12 @@ record QueueService(
             leader,
             put(leader.getKey(), request.getValue(), leader.getLease()),
             () -> renumbered.find(call, leader).compose(current -> ifFirst(call, current)))
-        .map(
-            done -> {
-              if (!done.getSucceeded()) {
-                throw new EtcdException(GrpcStatus.UNKNOWN, "election: not leader");
-              }
-              return call.response(done.getHeader().getRevision());
-            });
+        .map(done -> {
+          if (!done.getSucceeded()) {
+            throw new EtcdException(GrpcStatus.UNKNOWN, "election: not leader");
+          }
+          return call.response(done.getHeader().getRevision());
+        });
   }
 
   private Future<HeaderResponse> resign(EtcdCall call, ResignRequest request) {
@@ -343,13 +332,12 @@ record QueueService(
 
   private Future<LeaderResponse> leader(EtcdCall call, LeaderRequest request) {
     return oldest(call, queue(request.getName()), 0)
-        .map(
-            found -> {
-              if (found.rows().entries().isEmpty()) {
-                throw new EtcdException(GrpcStatus.UNKNOWN, "election: no leader");
-              }
-              return response(call, found.revision(), found.rows().entries().get(0));
-            });
+        .map(found -> {
+          if (found.rows().entries().isEmpty()) {
+            throw new EtcdException(GrpcStatus.UNKNOWN, "election: no leader");
+          }
+          return response(call, found.revision(), found.rows().entries().get(0));
+        });
   }
 
   private static LeaderResponse response(EtcdCall call, long revision, Entry leader) {
@@ -378,14 +366,13 @@ record QueueService(
       KeyRange queue = queue(request.getName());
       WatchedKeys keys =
           new WatchedKeys(call.tenantId(), queue.start(), queue.end(), ChangeFilter.ALL);
-      return Loops.whileTrue(
-          () ->
-              oldest(call, queue, revision)
-                  .compose(this::send)
-                  .compose(read -> NextChange.of(hub, call, keys, read))
-                  .recover(Problems.on(ErrorCode.REVISION_COMPACTED, Future.succeededFuture(0L)))
-                  .onSuccess(changed -> revision = changed)
-                  .map(true));
+      return Loops.whileTrue(() ->
+          oldest(call, queue, revision)
+              .compose(this::send)
+              .compose(read -> NextChange.of(hub, call, keys, read))
+              .recover(Problems.on(ErrorCode.REVISION_COMPACTED, Future.succeededFuture(0L)))
+              .onSuccess(changed -> revision = changed)
+              .map(true));
     }
 
     /** Sends the leader if it is new, and returns the revision at which it was read. */

@@ -84,15 +84,14 @@ final class RangePages {
    * @param isOver the reads end when this holds
    */
   Future<Void> forEach(BooleanSupplier isOver, Function<List<Entry>, Future<?>> sink) {
-    return Loops.whileTrue(
-        () -> {
-          if (hasAllRows()) {
-            return Future.succeededFuture(false);
-          }
-          return isOver.getAsBoolean()
-              ? EtcdError.STOPPED.failure()
-              : explained(next()).compose(page -> sink.apply(page).map(true));
-        });
+    return Loops.whileTrue(() -> {
+      if (hasAllRows()) {
+        return Future.succeededFuture(false);
+      }
+      return isOver.getAsBoolean()
+          ? EtcdError.STOPPED.failure()
+          : explained(next()).compose(page -> sink.apply(page).map(true));
+    });
   }
 
   /** Whether the last page was read. */
@@ -121,22 +120,20 @@ final class RangePages {
   private Future<ReadResult> read(LongFunction<ReadOperation> read) {
     return store
         .readKeys(tenantId, requested, tenantRevision != 0, read)
-        .map(
-            found -> {
-              tenantRevision = tenantRevision == 0 ? found.tenantRevision() : tenantRevision;
-              return found.result();
-            });
+        .map(found -> {
+          tenantRevision = tenantRevision == 0 ? found.tenantRevision() : tenantRevision;
+          return found.result();
+        });
   }
 
   private <T> Future<T> explained(Future<T> read) {
-    return read.recover(
-        failure ->
-            Future.failedFuture(
-                requested == 0 && Problems.codeOf(failure) == ErrorCode.REVISION_COMPACTED
-                    ? EtcdException.own(
-                        GrpcStatus.UNAVAILABLE,
-                        "the group was compacted while the range was read; retry")
-                    : failure));
+    return read.recover(failure ->
+        Future.failedFuture(
+            requested == 0 && Problems.codeOf(failure) == ErrorCode.REVISION_COMPACTED
+                ? EtcdException.own(
+                    GrpcStatus.UNAVAILABLE,
+                    "the group was compacted while the range was read; retry")
+                : failure));
   }
 
   private List<Entry> received(ReadResult.Page page) {
@@ -174,19 +171,16 @@ final class RangePages {
               return isOver.getAsBoolean()
                   ? EtcdError.STOPPED.failure()
                   : explained(
-                          read(
-                              epoch ->
-                                  new ReadOperation.Count(
-                                      tenantId, 0, epoch, revision, start, end)))
+                          read(epoch ->
+                              new ReadOperation.Count(tenantId, 0, epoch, revision, start, end)))
                       .map(result -> counted((ReadResult.Counted) result));
             })
-        .map(
-            done -> {
-              if (rest != null) {
-                store.counts().add(rest, rows - returned);
-              }
-              return new StepResult.Rows(rows, query.limit() > 0 && rows > returned, List.of());
-            });
+        .map(done -> {
+          if (rest != null) {
+            store.counts().add(rest, rows - returned);
+          }
+          return new StepResult.Rows(rows, query.limit() > 0 && rows > returned, List.of());
+        });
   }
 
   /** A client continues a list at the revision that the header of its first page has. */

@@ -61,10 +61,9 @@ record Ranges(TenantStore store, DataPlane plane) {
               return Future.succeededFuture();
             })
         .compose(read -> pages.count(call.responses()::isOver))
-        .map(
-            total ->
-                new Found(
-                    pages.tenantRevision(), new StepResult.Rows(total.count(), total.more(), rows)))
+        .map(total ->
+            new Found(
+                pages.tenantRevision(), new StepResult.Rows(total.count(), total.more(), rows)))
         .compose(found -> inTurn(call, found));
   }
 
@@ -124,10 +123,8 @@ record Ranges(TenantStore store, DataPlane plane) {
       return new AnySize(call, pages(call, query, request)).send();
     }
     return read(call, query, request.getRevision())
-        .onSuccess(
-            found ->
-                call.responses()
-                    .end(Messages.response(call.header(found.revision()), found.rows())));
+        .onSuccess(found ->
+            call.responses().end(Messages.response(call.header(found.revision()), found.rows())));
   }
 
   private RangePages pages(EtcdCall call, RangeQuery query, RangeRequest request) {
@@ -177,13 +174,12 @@ record Ranges(TenantStore store, DataPlane plane) {
 
   private Future<Void> whenRoom(EtcdCall call) {
     int tenantId = call.tenantId();
-    return Loops.whileTrue(
-        () ->
-            call.responses().isOver()
-                    || (plane.answers().of(tenantId).hasRoom(0)
-                        && plane.rateLimit().mayReceive(tenantId))
-                ? Future.succeededFuture(false)
-                : store.after(ROOM_RETRY_MS).map(true));
+    return Loops.whileTrue(() ->
+        call.responses().isOver()
+                || (plane.answers().of(tenantId).hasRoom(0)
+                    && plane.rateLimit().mayReceive(tenantId))
+            ? Future.succeededFuture(false)
+            : store.after(ROOM_RETRY_MS).map(true));
   }
 
   /** A response in key order, which is buffered if it fits and otherwise sent in parts. */
@@ -235,13 +231,12 @@ record Ranges(TenantStore store, DataPlane plane) {
         return Future.succeededFuture();
       }
       return paced(call, responses.beginParts(head, (int) bytes))
-          .compose(
-              begun ->
-                  pages
-                      .again()
-                      .forEach(
-                          responses::isOver,
-                          page -> paced(call, responses.sendPart(Messages.rows(page).build()))))
+          .compose(begun ->
+              pages
+                  .again()
+                  .forEach(
+                      responses::isOver,
+                      page -> paced(call, responses.sendPart(Messages.rows(page).build()))))
           .onSuccess(sent -> responses.end());
     }
   }

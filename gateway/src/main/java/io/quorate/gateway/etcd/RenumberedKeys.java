@@ -28,15 +28,14 @@ record RenumberedKeys(Ranges ranges, CatalogSource catalogs) {
         Messages.query(RangeRequest.newBuilder().setKey(old.getKey()).setKeysOnly(true).build());
     return ranges
         .read(call, key, 0)
-        .compose(
-            found -> {
-              List<Entry> rows = found.rows().entries();
-              if (rows.isEmpty() || rows.get(0).createRevision() <= floor) {
-                return Future.succeededFuture(Optional.empty());
-              }
-              return unlessCreatedLater(
-                  call, key, old.toBuilder().setRev(rows.get(0).createRevision()).build());
-            });
+        .compose(found -> {
+          List<Entry> rows = found.rows().entries();
+          if (rows.isEmpty() || rows.get(0).createRevision() <= floor) {
+            return Future.succeededFuture(Optional.empty());
+          }
+          return unlessCreatedLater(
+              call, key, old.toBuilder().setRev(rows.get(0).createRevision()).build());
+        });
   }
 
   /**

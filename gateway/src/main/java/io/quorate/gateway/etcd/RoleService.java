@@ -63,24 +63,22 @@ record RoleService(CatalogClient catalog, UserService users) {
   /** A built-in role of tenants, in the form of a custom one. */
   static Optional<RoleRecord> builtIn(String name) {
     return Role.ofId(name, false)
-        .map(
-            role -> {
-              RoleRecord.Builder record = RoleRecord.newBuilder().setName(name);
-              if (Permission.DATA_READ.isOf(Set.of(role))) {
-                record.addGrantsBuilder().setRead(true).setWrite(role != Role.READER);
-              }
-              return record.build();
-            });
+        .map(role -> {
+          RoleRecord.Builder record = RoleRecord.newBuilder().setName(name);
+          if (Permission.DATA_READ.isOf(Set.of(role))) {
+            record.addGrantsBuilder().setRead(true).setWrite(role != Role.READER);
+          }
+          return record.build();
+        });
   }
 
   private Future<RoleRecord> role(int tenantId, String name) {
     return builtIn(name)
         .map(Future::succeededFuture)
-        .orElseGet(
-            () ->
-                catalog
-                    .get(CatalogKeys.role(tenantId, name), RoleRecord.parser())
-                    .map(role -> role.orElseThrow(EtcdError.ROLE_NOT_FOUND::exception)));
+        .orElseGet(() ->
+            catalog
+                .get(CatalogKeys.role(tenantId, name), RoleRecord.parser())
+                .map(role -> role.orElseThrow(EtcdError.ROLE_NOT_FOUND::exception)));
   }
 
   private Future<RoleRecord> changeable(EtcdCall call, String etcdName) {
@@ -120,12 +118,8 @@ record RoleService(CatalogClient catalog, UserService users) {
             : call.require(Permission.USERS_MANAGE);
     return role(caller.tenantId(), name)
         .map(role -> role.getGrantsList().stream().map(RoleService::permission).toList())
-        .map(
-            permissions ->
-                RoleGetResponse.newBuilder()
-                    .setHeader(call.header(0))
-                    .addAllPerm(permissions)
-                    .build());
+        .map(permissions ->
+            RoleGetResponse.newBuilder().setHeader(call.header(0)).addAllPerm(permissions).build());
   }
 
   private static KeyPermission permission(GrantRecord grant) {
@@ -160,14 +154,12 @@ record RoleService(CatalogClient catalog, UserService users) {
     return changeable(call, name)
         .compose(found -> users.all(call))
         .map(all -> all.stream().filter(user -> user.getRolesList().contains(name)).toList())
-        .compose(
-            holders ->
-                Loops.forEach(holders, user -> users.withdraw(call, user.getUsername(), name)))
-        .compose(
-            unused ->
-                catalog.change(
-                    call.transport().origin().actor(caller),
-                    CatalogChange.newBuilder().setDeleteRole(role)))
+        .compose(holders ->
+            Loops.forEach(holders, user -> users.withdraw(call, user.getUsername(), name)))
+        .compose(unused ->
+            catalog.change(
+                call.transport().origin().actor(caller),
+                CatalogChange.newBuilder().setDeleteRole(role)))
         .map(call.response(0));
   }
 
@@ -212,10 +204,9 @@ record RoleService(CatalogClient catalog, UserService users) {
 
   private static List<GrantRecord> without(RoleRecord role, KeyRange range) {
     return role.getGrantsList().stream()
-        .filter(
-            grant ->
-                !grant.getStart().equals(Messages.wrap(range.start()))
-                    || !grant.getEnd().equals(Messages.wrap(range.end())))
+        .filter(grant ->
+            !grant.getStart().equals(Messages.wrap(range.start()))
+                || !grant.getEnd().equals(Messages.wrap(range.end())))
         .toList();
   }
 

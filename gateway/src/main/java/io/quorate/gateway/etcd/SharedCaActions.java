@@ -93,14 +93,11 @@ record SharedCaActions(CatalogSource catalogs, CatalogClient client) {
   /** A tenant's bindings to these authorities. */
   static Stream<CaBindingInfo> bindings(TenantRecord tenant, SharedCas shared) {
     return tenant.getCaBindingsList().stream()
-        .flatMap(
-            binding ->
-                shared
-                    .find(binding)
-                    .map(
-                        ca ->
-                            new CaBindingInfo(
-                                ca.getName(), binding.getCommonName(), tenant.getName()))
-                    .stream());
+        .flatMap(binding ->
+            shared
+                .find(binding)
+                .map(ca ->
+                    new CaBindingInfo(ca.getName(), binding.getCommonName(), tenant.getName()))
+                .stream());
   }
 }

@@ -48,27 +48,25 @@ final class SnapshotAdmission {
     long bytes = Math.min(wanted, responses.limitBytes() / 4);
     return await(
             call, () -> orderBytes + bytes <= responses.limitBytes() / 3 && call.tryHold(bytes))
-        .map(
-            reserved -> {
-              orderBytes += bytes;
-              call.responses().whenOver(() -> orderBytes -= bytes);
-              return bytes;
-            });
+        .map(reserved -> {
+          orderBytes += bytes;
+          call.responses().whenOver(() -> orderBytes -= bytes);
+          return bytes;
+        });
   }
 
   private Future<Void> await(EtcdCall call, BooleanSupplier acquire) {
     int[] waitedMs = {0};
-    return Loops.whileTrue(
-        () -> {
-          if (call.responses().isOver()) {
-            return EtcdError.STOPPED.failure();
-          } else if (acquire.getAsBoolean()) {
-            return Future.succeededFuture(false);
-          }
-          waitedMs[0] += RETRY_MS;
-          return waitedMs[0] > MAX_WAIT_MS
-              ? EtcdError.TOO_MANY_REQUESTS.failure()
-              : store.after(RETRY_MS).map(true);
-        });
+    return Loops.whileTrue(() -> {
+      if (call.responses().isOver()) {
+        return EtcdError.STOPPED.failure();
+      } else if (acquire.getAsBoolean()) {
+        return Future.succeededFuture(false);
+      }
+      waitedMs[0] += RETRY_MS;
+      return waitedMs[0] > MAX_WAIT_MS
+          ? EtcdError.TOO_MANY_REQUESTS.failure()
+          : store.after(RETRY_MS).map(true);
+    });
   }
 }

@@ -107,37 +107,32 @@ final class SnapshotReads {
     if (hasAllLeases) {
       return Future.succeededFuture(false);
     }
-    return retried(
-            () ->
-                store.read(
-                    ReadResult.LeasePage.class,
-                    tenantId,
-                    epoch ->
-                        new ReadOperation.Leases(
-                            tenantId, 0, epoch, lastLeaseId, Limits.MAX_LEASE_PAGE)))
-        .compose(
-            page -> {
-              page.leases()
-                  .forEach(
-                      lease -> {
-                        plan.add(lease);
-                        lastLeaseId = lease.leaseId();
-                      });
-              hasAllLeases = !page.more() || page.leases().isEmpty();
-              return reserve.apply((long) LEASE_HEAP_BYTES * page.leases().size()).map(true);
-            });
+    return retried(() ->
+            store.read(
+                ReadResult.LeasePage.class,
+                tenantId,
+                epoch ->
+                    new ReadOperation.Leases(
+                        tenantId, 0, epoch, lastLeaseId, Limits.MAX_LEASE_PAGE)))
+        .compose(page -> {
+          page.leases()
+              .forEach(lease -> {
+                plan.add(lease);
+                lastLeaseId = lease.leaseId();
+              });
+          hasAllLeases = !page.more() || page.leases().isEmpty();
+          return reserve.apply((long) LEASE_HEAP_BYTES * page.leases().size()).map(true);
+        });
   }
 
   private Future<Void> scan(RangePages pages, Consumer<Entry> sink, Supplier<Future<Void>> next) {
-    return Loops.whileTrue(
-        () ->
-            retried(pages::next)
-                .compose(
-                    page -> {
-                      page.forEach(sink);
-                      return next.get();
-                    })
-                .map(done -> !pages.hasAllRows()));
+    return Loops.whileTrue(() ->
+        retried(pages::next)
+            .compose(page -> {
+              page.forEach(sink);
+              return next.get();
+            })
+            .map(done -> !pages.hasAllRows()));
   }
 
   /**
@@ -146,22 +141,18 @@ final class SnapshotReads {
    */
   Future<Void> inRevisionOrder(long memoryBytes, Function<List<Entry>, Future<Void>> sink) {
     RevisionOrder order = new RevisionOrder(memoryBytes);
-    return Loops.whileTrue(
-        () ->
-            scan(
-                    first.again(allKeys(true)),
-                    entry -> order.offer(entry.modRevision(), entry.key()),
-                    Future::succeededFuture)
-                .compose(
-                    offered -> Loops.whileTrue(() -> store.after(1).map(t -> order.sortStep())))
-                .compose(
-                    sorted ->
-                        Loops.whileTrue(
-                            () ->
-                                order.hasNext()
-                                    ? nextWindow(order).compose(sink).map(true)
-                                    : Future.succeededFuture(false)))
-                .map(read -> order.nextPass()));
+    return Loops.whileTrue(() ->
+        scan(
+                first.again(allKeys(true)),
+                entry -> order.offer(entry.modRevision(), entry.key()),
+                Future::succeededFuture)
+            .compose(offered -> Loops.whileTrue(() -> store.after(1).map(t -> order.sortStep())))
+            .compose(sorted ->
+                Loops.whileTrue(() ->
+                    order.hasNext()
+                        ? nextWindow(order).compose(sink).map(true)
+                        : Future.succeededFuture(false)))
+            .map(read -> order.nextPass()));
   }
 
   private Future<List<Entry>> nextWindow(RevisionOrder order) {
@@ -186,14 +177,13 @@ final class SnapshotReads {
             0,
             true,
             epoch -> new ReadOperation.Get(tenantId, 0, epoch, groupRevision(), false, item.id()))
-        .map(
-            got -> {
-              Entry entry = TenantStore.entryOf(got);
-              if (entry == null || entry.modRevision() != item.revision()) {
-                throw ErrorCode.REVISION_COMPACTED.error("a key has left the history");
-              }
-              return entry;
-            });
+        .map(got -> {
+          Entry entry = TenantStore.entryOf(got);
+          if (entry == null || entry.modRevision() != item.revision()) {
+            throw ErrorCode.REVISION_COMPACTED.error("a key has left the history");
+          }
+          return entry;
+        });
   }
 
   private <T> Future<T> retried(Supplier<Future<T>> read) {
@@ -201,17 +191,16 @@ final class SnapshotReads {
         .get()
         .compose(may -> read.get())
         .onSuccess(result -> failures = 0)
-        .recover(
-            failure -> {
-              if (!(failure instanceof QuorateException error)) {
-                return Future.failedFuture(failure);
-              } else if (error.code() == ErrorCode.REVISION_COMPACTED) {
-                return Future.failedFuture(outOfHistory());
-              }
-              return error.code().isTransient() && ++failures < MAX_ATTEMPTS
-                  ? store.after(RETRY_MS).compose(due -> retried(read))
-                  : Future.failedFuture(failure);
-            });
+        .recover(failure -> {
+          if (!(failure instanceof QuorateException error)) {
+            return Future.failedFuture(failure);
+          } else if (error.code() == ErrorCode.REVISION_COMPACTED) {
+            return Future.failedFuture(outOfHistory());
+          }
+          return error.code().isTransient() && ++failures < MAX_ATTEMPTS
+              ? store.after(RETRY_MS).compose(due -> retried(read))
+              : Future.failedFuture(failure);
+        });
   }
 
   private static EtcdException outOfHistory() {

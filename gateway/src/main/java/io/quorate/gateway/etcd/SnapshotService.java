@@ -53,20 +53,18 @@ final class SnapshotService {
   private static Future<?> send(EtcdCall call, SnapshotStream stream, AuditEvent.Builder outcome) {
     return stream
         .send()
-        .onSuccess(
-            sent ->
-                outcome
-                    .addDetails(KeyEvents.detail("revision", sent.revision()))
-                    .addDetails(KeyEvents.detail("keys", sent.keys()))
-                    .addDetails(KeyEvents.detail("bytes", sent.bytes())))
-        .recover(
-            failure -> {
-              call.responses().fail(failure);
-              // The audit log has Quorate's error codes.
-              return Future.failedFuture(
-                  failure instanceof EtcdException error
-                      ? ErrorCode.UNAVAILABLE.error(error.text())
-                      : failure);
-            });
+        .onSuccess(sent ->
+            outcome
+                .addDetails(KeyEvents.detail("revision", sent.revision()))
+                .addDetails(KeyEvents.detail("keys", sent.keys()))
+                .addDetails(KeyEvents.detail("bytes", sent.bytes())))
+        .recover(failure -> {
+          call.responses().fail(failure);
+          // The audit log has Quorate's error codes.
+          return Future.failedFuture(
+              failure instanceof EtcdException error
+                  ? ErrorCode.UNAVAILABLE.error(error.text())
+                  : failure);
+        });
   }
 }

@@ -75,21 +75,18 @@ final class SnapshotStream {
     revision = reads.tenantRevision();
     remainingBytes = writer.databaseBytes();
     return flush()
-        .compose(
-            begun ->
-                reads.inRevisionOrder(
-                    orderBytes,
-                    entries -> {
-                      entries.forEach(writer::add);
-                      return flush();
-                    }))
-        .compose(
-            keys ->
-                Loops.whileTrue(
-                    () -> {
-                      boolean hasMore = writer.finishStep();
-                      return flush().map(hasMore);
-                    }))
+        .compose(begun ->
+            reads.inRevisionOrder(
+                orderBytes,
+                entries -> {
+                  entries.forEach(writer::add);
+                  return flush();
+                }))
+        .compose(keys ->
+            Loops.whileTrue(() -> {
+              boolean hasMore = writer.finishStep();
+              return flush().map(hasMore);
+            }))
         .map(sent -> new Sent(revision, plan.keys(), writer.databaseBytes()));
   }
 
@@ -99,14 +96,13 @@ final class SnapshotStream {
   }
 
   private Future<Void> flush() {
-    return Loops.whileTrue(
-        () -> {
-          if (unsent.isEmpty() || remainingBytes == 0) {
-            return Future.succeededFuture(false);
-          }
-          ByteString pages = unsent.remove();
-          return Loops.whileTrue(new Chunks(pages)::sendNext).map(true);
-        });
+    return Loops.whileTrue(() -> {
+      if (unsent.isEmpty() || remainingBytes == 0) {
+        return Future.succeededFuture(false);
+      }
+      ByteString pages = unsent.remove();
+      return Loops.whileTrue(new Chunks(pages)::sendNext).map(true);
+    });
   }
 
   /** The messages of some pages. */
@@ -141,27 +137,25 @@ final class SnapshotStream {
     return call.responses().isOver()
         ? EtcdError.STOPPED.failure()
         : call.refreshCaller()
-            .map(
-                refreshed -> {
-                  Authorizer.requireRead(call.principal(), ALL, ALL);
-                  return true;
-                });
+            .map(refreshed -> {
+              Authorizer.requireRead(call.principal(), ALL, ALL);
+              return true;
+            });
   }
 
   private void watchForStall(Future<?> earlier) {
     ranges
         .store()
         .after(STALL_MS)
-        .onSuccess(
-            due -> {
-              if (!earlier.isComplete()) {
-                call.responses()
-                    .fail(
-                        EtcdException.own(
-                            GrpcStatus.UNAVAILABLE, "the snapshot was not read for a minute"));
-              } else if (!call.responses().isOver()) {
-                watchForStall(lastWrite);
-              }
-            });
+        .onSuccess(due -> {
+          if (!earlier.isComplete()) {
+            call.responses()
+                .fail(
+                    EtcdException.own(
+                        GrpcStatus.UNAVAILABLE, "the snapshot was not read for a minute"));
+          } else if (!call.responses().isOver()) {
+            watchForStall(lastWrite);
+          }
+        });
   }
 }

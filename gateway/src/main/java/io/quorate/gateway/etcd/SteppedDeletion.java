@@ -76,18 +76,17 @@ final class SteppedDeletion {
     }
     return store
         .commit(step(part))
-        .compose(
-            outcome -> {
-              if (outcome.succeeded()) {
-                deleted += ((StepResult.Deleted) outcome.results().get(0)).count();
-                rows.addAll(keepsRows ? part : List.of());
-              } else if (part.size() > 1) {
-                int half = part.size() / 2;
-                return delete(part.subList(0, half))
-                    .compose(first -> delete(part.subList(half, part.size())));
-              }
-              return Future.succeededFuture();
-            });
+        .compose(outcome -> {
+          if (outcome.succeeded()) {
+            deleted += ((StepResult.Deleted) outcome.results().get(0)).count();
+            rows.addAll(keepsRows ? part : List.of());
+          } else if (part.size() > 1) {
+            int half = part.size() / 2;
+            return delete(part.subList(0, half))
+                .compose(first -> delete(part.subList(half, part.size())));
+          }
+          return Future.succeededFuture();
+        });
   }
 
   private Txn step(List<Entry> part) {

@@ -98,12 +98,10 @@ final class TenantStore {
     if (tracked == null || tracked.failed()) {
       tracked =
           state(tenantId, false)
-              .compose(
-                  state ->
-                      state.isTracked()
-                          ? Future.succeededFuture(state)
-                          : revise(tenantId, Action.TRACK, 0)
-                              .compose(begun -> state(tenantId, false)));
+              .compose(state ->
+                  state.isTracked()
+                      ? Future.succeededFuture(state)
+                      : revise(tenantId, Action.TRACK, 0).compose(begun -> state(tenantId, false)));
       tenant.tracked = tracked;
     }
     return tracked;
@@ -115,14 +113,13 @@ final class TenantStore {
             ReadResult.TenantState.class,
             tenantId,
             epoch -> new ReadOperation.TenantState(tenantId, 0, epoch, withOldest))
-        .onSuccess(
-            state -> {
-              Tenant tenant = tenant(tenantId);
-              tenant.emptyAt = state.emptyAt();
-              if (!state.isTracked() && tenant.tracked != null && tenant.tracked.isComplete()) {
-                tenant.tracked = null; // A recovery has lost the record.
-              }
-            });
+        .onSuccess(state -> {
+          Tenant tenant = tenant(tenantId);
+          tenant.emptyAt = state.emptyAt();
+          if (!state.isTracked() && tenant.tracked != null && tenant.tracked.isComplete()) {
+            tenant.tracked = null; // A recovery has lost the record.
+          }
+        });
   }
 
   /** Reads the revision of a tenant's last change, linearizably. */
@@ -176,14 +173,13 @@ final class TenantStore {
             epoch ->
                 new ReadOperation.WithRevision(
                     read.apply(epoch), isContinued && hasContinuedReads()))
-        .map(
-            result -> {
-              if (requested > result.tenantRevision()) {
-                throw ErrorCode.REVISION_IN_FUTURE.error(
-                    "the tenant has not reached revision " + requested);
-              }
-              return result;
-            });
+        .map(result -> {
+          if (requested > result.tenantRevision()) {
+            throw ErrorCode.REVISION_IN_FUTURE.error(
+                "the tenant has not reached revision " + requested);
+          }
+          return result;
+        });
   }
 
   private boolean hasContinuedReads() {
@@ -222,19 +218,17 @@ final class TenantStore {
 
   <R extends ReadResult> Future<R> read(
       Class<R> success, int tenantId, LongFunction<ReadOperation> read) {
-    return retried(
-        deadline ->
-            dispatcher
-                .read(tenantId, 0, read, deadline)
-                .map(result -> Refusals.expect(success, result)));
+    return retried(deadline ->
+        dispatcher
+            .read(tenantId, 0, read, deadline)
+            .map(result -> Refusals.expect(success, result)));
   }
 
   <R extends Outcome> Future<R> write(Class<R> success, WriteOrigin origin, Operation operation) {
-    return retried(
-        deadline ->
-            dispatcher
-                .write(origin, operation, deadline)
-                .map(outcome -> Refusals.expect(success, outcome)));
+    return retried(deadline ->
+        dispatcher
+            .write(origin, operation, deadline)
+            .map(outcome -> Refusals.expect(success, outcome)));
   }
 
   /** Returns the tenant's revision after the change. */
@@ -254,20 +248,18 @@ final class TenantStore {
   private <T> Future<T> retried(LongFunction<Future<T>> attempt, long deadlineNanos, int failures) {
     return attempt
         .apply(deadlineNanos)
-        .recover(
-            failure -> {
-              ErrorCode code = Problems.codeOf(failure);
-              int pauseMs = dispatcher.timer().backoffMs(failures);
-              if (code == ErrorCode.STALE_EPOCH) {
-                dispatcher.routing().suspectStale();
-              }
-              if (!code.retryable()
-                  || deadlineNanos - plane.nanoTime() < TimeUnit.MILLISECONDS.toNanos(pauseMs)) {
-                return Future.failedFuture(failure);
-              }
-              return after(pauseMs)
-                  .compose(paused -> retried(attempt, deadlineNanos, failures + 1));
-            });
+        .recover(failure -> {
+          ErrorCode code = Problems.codeOf(failure);
+          int pauseMs = dispatcher.timer().backoffMs(failures);
+          if (code == ErrorCode.STALE_EPOCH) {
+            dispatcher.routing().suspectStale();
+          }
+          if (!code.retryable()
+              || deadlineNanos - plane.nanoTime() < TimeUnit.MILLISECONDS.toNanos(pauseMs)) {
+            return Future.failedFuture(failure);
+          }
+          return after(pauseMs).compose(paused -> retried(attempt, deadlineNanos, failures + 1));
+        });
   }
 
   /** Passes rows on when their tenant may serialize them. */

@@ -100,12 +100,11 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
     return signIn
         .token(tenant.get(), name.substring(slash + 1), request.getPassword(), transport.origin())
         .recover(Problems.on(ErrorCode.UNAUTHENTICATED, EtcdError.AUTHENTICATION_FAILED.failure()))
-        .map(
-            token ->
-                AuthenticateResponse.newBuilder()
-                    .setHeader(ResponseHeader.newBuilder().setRaftTerm(EtcdCall.RAFT_TERM))
-                    .setToken(token)
-                    .build());
+        .map(token ->
+            AuthenticateResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setRaftTerm(EtcdCall.RAFT_TERM))
+                .setToken(token)
+                .build());
   }
 
   private Future<HeaderResponse> enable(EtcdCall call) {
@@ -155,18 +154,14 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
   private Future<HeaderResponse> whyNotAdded(EtcdCall call, String name, Throwable conflict) {
     return catalog
         .user(call.principal().tenant(), name)
-        .compose(
-            user ->
-                user.isPresent() ? EtcdError.USER_EXISTS.failure() : Future.failedFuture(conflict));
+        .compose(user ->
+            user.isPresent() ? EtcdError.USER_EXISTS.failure() : Future.failedFuture(conflict));
   }
 
   private Future<HeaderResponse> changePassword(EtcdCall call, UserChangePasswordRequest request) {
     return hash(call, request.getName(), request.getPassword(), request.getHashedPassword())
-        .map(
-            hash ->
-                SetPasswordRequest.newBuilder()
-                    .setUsername(request.getName())
-                    .setPasswordHash(hash))
+        .map(hash ->
+            SetPasswordRequest.newBuilder().setUsername(request.getName()).setPasswordHash(hash))
         .compose(password -> change(call, IdentityChange.newBuilder().setSetPassword(password)));
   }
 
@@ -200,12 +195,11 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
 
   private Future<UsersResponse> list(EtcdCall call) {
     return all(call)
-        .map(
-            users ->
-                UsersResponse.newBuilder()
-                    .setHeader(call.header(0))
-                    .addAllUsers(users.stream().map(UserRecord::getUsername).toList())
-                    .build());
+        .map(users ->
+            UsersResponse.newBuilder()
+                .setHeader(call.header(0))
+                .addAllUsers(users.stream().map(UserRecord::getUsername).toList())
+                .build());
   }
 
   /** All users of the tenant, of which the catalog allows a limited number. */
@@ -228,15 +222,14 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
         user ->
             catalog
                 .get(CatalogKeys.role(tenantId, role), RoleRecord.parser())
-                .compose(
-                    custom ->
-                        custom.isEmpty() && RoleService.builtIn(role).isEmpty()
-                            ? EtcdError.ROLE_NOT_FOUND.failure()
-                            : setRoles(
-                                call,
-                                user,
-                                Stream.concat(user.getRolesList().stream(), Stream.of(role))
-                                    .distinct())));
+                .compose(custom ->
+                    custom.isEmpty() && RoleService.builtIn(role).isEmpty()
+                        ? EtcdError.ROLE_NOT_FOUND.failure()
+                        : setRoles(
+                            call,
+                            user,
+                            Stream.concat(user.getRolesList().stream(), Stream.of(role))
+                                .distinct())));
   }
 
   private Future<HeaderResponse> revoke(EtcdCall call, UserRevokeRoleRequest request) {

@@ -90,13 +90,12 @@ final class WatchProgress {
         .revision(false)
         .compose(revision -> respondAt(revision, 0))
         // Clients repeat a request that is dropped, for whatever reason.
-        .onComplete(
-            ended -> {
-              isResponding = false;
-              if (requests != served && !source.isOver()) {
-                respond();
-              }
-            });
+        .onComplete(ended -> {
+          isResponding = false;
+          if (requests != served && !source.isOver()) {
+            respond();
+          }
+        });
   }
 
   private Future<?> respondAt(long tenantRevision, int attempt) {
@@ -142,10 +141,9 @@ final class WatchProgress {
             .compose(revision -> catchUp(revision, 0))
             .otherwiseEmpty();
     return Future.any(caughtUp, source.after(LAST_WAIT_MS))
-        .andThen(
-            waited ->
-                List.copyOf(watches)
-                    .forEach(watch -> notify(watch, lastRevision, watch.reported() + 1)));
+        .andThen(waited ->
+            List.copyOf(watches)
+                .forEach(watch -> notify(watch, lastRevision, watch.reported() + 1)));
   }
 
   private Future<?> catchUp(long revision, int attempt) {
@@ -169,33 +167,30 @@ final class WatchProgress {
    */
   void start(int intervalMs, boolean needsLeader) {
     var unused =
-        Loops.whileTrue(
-            () ->
-                source
-                    .after(intervalMs)
-                    .compose(
-                        due ->
-                            source.isOver()
-                                ? Future.succeededFuture(false)
-                                : notifyIdle(needsLeader).map(true)));
+        Loops.whileTrue(() ->
+            source
+                .after(intervalMs)
+                .compose(due ->
+                    source.isOver()
+                        ? Future.succeededFuture(false)
+                        : notifyIdle(needsLeader).map(true)));
   }
 
   private Future<?> notifyIdle(boolean needsLeader) {
     return source
         .revision(true)
         .onSuccess(revision -> lastRevision = revision)
-        .transform(
-            read -> {
-              if (read.succeeded() && !source.isFull()) {
-                List.copyOf(watches).stream()
-                    .filter(Watch::endInterval)
-                    .forEach(watch -> notify(watch, read.result(), Math.max(1, watch.reported())));
-              } else if (read.failed()
-                  && needsLeader
-                  && Problems.codeOf(read.cause()) != ErrorCode.OVERLOADED) {
-                source.fail(EtcdError.NO_LEADER.exception());
-              }
-              return Future.succeededFuture();
-            });
+        .transform(read -> {
+          if (read.succeeded() && !source.isFull()) {
+            List.copyOf(watches).stream()
+                .filter(Watch::endInterval)
+                .forEach(watch -> notify(watch, read.result(), Math.max(1, watch.reported())));
+          } else if (read.failed()
+              && needsLeader
+              && Problems.codeOf(read.cause()) != ErrorCode.OVERLOADED) {
+            source.fail(EtcdError.NO_LEADER.exception());
+          }
+          return Future.succeededFuture();
+        });
   }
 }

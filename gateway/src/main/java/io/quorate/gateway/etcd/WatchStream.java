@@ -122,26 +122,25 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
   private Future<?> create(WatchCreateRequest request) {
     return store
         .state(call.tenantId(), request.getStartRevision() > 0)
-        .compose(
-            state -> {
-              WatchedKeys keys;
-              Runnable quota;
-              try {
-                keys = checked(request);
-                quota = shared.admission().requireWatch(call.tenantId());
-              } catch (EtcdException | QuorateException e) {
-                if (EtcdError.NO_LEADER.matches(e)) {
-                  // Clients retry a stream that fails, but not a watch that is cancelled.
-                  return Future.failedFuture(e);
-                }
-                return send(
-                    call.watchResponse(state.revision(), NO_WATCH)
-                        .setCreated(true)
-                        .setCanceled(true)
-                        .setCancelReason(reason(e)));
-              }
-              return start(request, keys, quota, state);
-            });
+        .compose(state -> {
+          WatchedKeys keys;
+          Runnable quota;
+          try {
+            keys = checked(request);
+            quota = shared.admission().requireWatch(call.tenantId());
+          } catch (EtcdException | QuorateException e) {
+            if (EtcdError.NO_LEADER.matches(e)) {
+              // Clients retry a stream that fails, but not a watch that is cancelled.
+              return Future.failedFuture(e);
+            }
+            return send(
+                call.watchResponse(state.revision(), NO_WATCH)
+                    .setCreated(true)
+                    .setCanceled(true)
+                    .setCancelReason(reason(e)));
+          }
+          return start(request, keys, quota, state);
+        });
   }
 
   private WatchedKeys checked(WatchCreateRequest request) {

@@ -59,9 +59,8 @@ public final class OperationSlots {
       long deadlineNanos,
       Function<Permit, Future<T>> request) {
     return acquire(tenantId, Math.max(1, operations), bytes, deadlineNanos)
-        .compose(
-            permit ->
-                Future.succeededFuture(permit).compose(request).andThen(ended -> permit.keep(0)));
+        .compose(permit ->
+            Future.succeededFuture(permit).compose(request).andThen(ended -> permit.keep(0)));
   }
 
   private Future<Permit> acquire(int tenantId, int operations, long bytes, long deadlineNanos) {

@@ -58,11 +58,10 @@ public final class CallRequests<Q extends Message> {
     response.whenOver(() -> release(chargedBytes));
     request.exceptionHandler(failure -> response.abandon());
     request.handler(this::arrived);
-    request.endHandler(
-        end -> {
-          hasEnded = true;
-          handleNext();
-        });
+    request.endHandler(end -> {
+      hasEnded = true;
+      handleNext();
+    });
   }
 
   private void arrived(Buffer bytes) {
@@ -112,12 +111,11 @@ public final class CallRequests<Q extends Message> {
     if (charge(wire.pendingBytes() - chargedBytes)) {
       isHandling = true;
       loop.turn(room.tenantId(), work)
-          .onSuccess(
-              turn -> {
-                isHandling = false;
-                hasTurn = true;
-                handleNext();
-              });
+          .onSuccess(turn -> {
+            isHandling = false;
+            hasTurn = true;
+            handleNext();
+          });
     }
     return true;
   }

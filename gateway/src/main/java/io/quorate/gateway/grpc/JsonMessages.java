@@ -101,10 +101,9 @@ public enum JsonMessages {
                 : json.getBooleanValue();
         case ENUM ->
             field.getEnumType().getValues().stream()
-                .filter(
-                    known ->
-                        known.getName().equals(text)
-                            || Integer.toString(known.getNumber()).equals(text))
+                .filter(known ->
+                    known.getName().equals(text)
+                        || Integer.toString(known.getNumber()).equals(text))
                 .findFirst()
                 .orElseThrow(() -> invalid(json, field));
         default -> text;

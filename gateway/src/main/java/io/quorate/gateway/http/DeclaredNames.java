@@ -19,7 +19,8 @@ public final class DeclaredNames {
       code_verifier compare consistency contains count delimiter details device_code end everywhere
       exclude_actions failure filter grant_type id if_absent iss issuer keys_only lease message
       new_password op operations previous queue raise redirect_uri refresh_token request_id reverse
-      scope since start_revision state subject_token success transactions until verbose wait""";
+      scope since start_revision state subject_token success transactions until verbose wait\
+      """;
 
   public static final Set<String> ALL =
       Stream.concat(

@@ -102,11 +102,10 @@ public final class Exchange {
 
   /** Runs a task once, when a stream's write queue has drained. */
   public static void whenDrained(WriteStream<?> stream, Runnable task) {
-    stream.drainHandler(
-        drained -> {
-          stream.drainHandler(null);
-          task.run();
-        });
+    stream.drainHandler(drained -> {
+      stream.drainHandler(null);
+      task.run();
+    });
   }
 
   /** Aborts a stream whose client does not read, and drops its queued data. */

@@ -134,9 +134,7 @@ public record IgnoredInput(Map<String, String> pathParameters) {
   private static String decoded(String text) {
     return ASCII_ESCAPE
         .matcher(text)
-        .replaceAll(
-            escape ->
-                Matcher.quoteReplacement(
-                    Character.toString(Integer.parseInt(escape.group(1), 16))));
+        .replaceAll(escape ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
   }
 }

@@ -21,13 +21,12 @@ final class LingeringClose {
   /** Nothing may reference the request after its body ends: rejections can be very numerous. */
   static void discard(HttpServerRequest request, long lingerMs) {
     long[] dropped = new long[1];
-    request.handler(
-        (Buffer chunk) -> {
-          dropped[0] += chunk.length();
-          if (dropped[0] > LINGER_BYTES) {
-            end(request);
-          }
-        });
+    request.handler((Buffer chunk) -> {
+      dropped[0] += chunk.length();
+      if (dropped[0] > LINGER_BYTES) {
+        end(request);
+      }
+    });
     Context context = Vertx.currentContext();
     if (context != null) {
       // The timer must not keep the headers of a stream that is closed meanwhile.

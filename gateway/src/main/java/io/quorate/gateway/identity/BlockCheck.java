@@ -31,17 +31,15 @@ record BlockCheck(CatalogClient client, int tenantId) {
   Future<Result> of(String username) {
     return new DisplayNameReader(client, tenantId)
         .all()
-        .compose(
-            names ->
-                client
-                    .all(CatalogKeys.sessions(tenantId, username), SessionRecord.parser())
-                    .map(
-                        sessions ->
-                            names.containsKey(username)
-                                    || sessions.stream()
-                                        .anyMatch(session -> session.getUsername().equals(username))
-                                ? new Result(names.get(username), null)
-                                : new Result(null, warning(username, names))))
+        .compose(names ->
+            client
+                .all(CatalogKeys.sessions(tenantId, username), SessionRecord.parser())
+                .map(sessions ->
+                    names.containsKey(username)
+                            || sessions.stream()
+                                .anyMatch(session -> session.getUsername().equals(username))
+                        ? new Result(names.get(username), null)
+                        : new Result(null, warning(username, names))))
         .onFailure(
             failure -> log.warn("name of a block not checked error={}", failure.getMessage()))
         .otherwise(

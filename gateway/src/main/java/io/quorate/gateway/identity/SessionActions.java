@@ -41,13 +41,11 @@ record SessionActions(TenantRecords records) {
             sessions
                 // Expired ones are removed when the user signs in again.
                 .filter(session -> session.getEndsAtMs() > nowMs)
-                .filter(
-                    session ->
-                        !session.hasExternal() || !revocations.revokes(session.getExternal()))
+                .filter(session ->
+                    !session.hasExternal() || !revocations.revokes(session.getExternal()))
                 // The prefix also matches users of issuers whose names continue after a slash.
-                .filter(
-                    session ->
-                        request.user() == null || request.user().equals(session.getUsername()))
+                .filter(session ->
+                    request.user() == null || request.user().equals(session.getUsername()))
                 .map(session -> info(session, call.caller().sessionId())));
   }
 

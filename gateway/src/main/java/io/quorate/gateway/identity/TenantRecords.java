@@ -53,11 +53,10 @@ record TenantRecords(CatalogSource catalogs, CatalogClient client) {
             prefix,
             token == null ? "" : prefix + token,
             Objects.requireNonNullElse(limit, USUAL_PAGE))
-        .map(
-            page ->
-                new Page<>(
-                    toInfo.apply(CatalogClient.parse(page, parser).stream()).toList(),
-                    page.getMore() ? lastName(page).substring(prefix.length()) : null));
+        .map(page ->
+            new Page<>(
+                toInfo.apply(CatalogClient.parse(page, parser).stream()).toList(),
+                page.getMore() ? lastName(page).substring(prefix.length()) : null));
   }
 
   private static String lastName(ListCatalogResponse page) {

@@ -69,33 +69,29 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
     TenantRecord tenant = records.tenantOf(call, request.tenant());
     return new DisplayNameReader(records.client(), tenant.getTenantId())
         .all()
-        .compose(
-            names ->
-                records.page(
-                    CatalogKeys.users(tenant.getTenantId()),
-                    UserRecord.parser(),
-                    request.limit(),
-                    request.pageToken(),
-                    users ->
-                        users.map(
-                            user ->
-                                info(tenant, user, null, names.get(user.getUsername()), null))));
+        .compose(names ->
+            records.page(
+                CatalogKeys.users(tenant.getTenantId()),
+                UserRecord.parser(),
+                request.limit(),
+                request.pageToken(),
+                users ->
+                    users.map(
+                        user -> info(tenant, user, null, names.get(user.getUsername()), null))));
   }
 
   private List<TenantGrant> grants(Call<ListGrants> call) {
     int tenantId = records.tenantOf(call, call.request().tenant()).getTenantId();
     return records.catalogs().current().getIssuersList().stream()
-        .flatMap(
-            issuer ->
-                issuer.getGrantsList().stream()
-                    .filter(grant -> grant.getTenantId() == tenantId)
-                    .map(
-                        grant ->
-                            new TenantGrant(
-                                issuer.getName(),
-                                grant.getClaim(),
-                                grant.getValue(),
-                                grant.getRolesList())))
+        .flatMap(issuer ->
+            issuer.getGrantsList().stream()
+                .filter(grant -> grant.getTenantId() == tenantId)
+                .map(grant ->
+                    new TenantGrant(
+                        issuer.getName(),
+                        grant.getClaim(),
+                        grant.getValue(),
+                        grant.getRolesList())))
         .toList();
   }
 
@@ -105,11 +101,10 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         .client()
         .user(tenant.getName(), call.request().user())
         .map(user -> user.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such user")))
-        .compose(
-            user ->
-                new DisplayNameReader(records.client(), tenant.getTenantId())
-                    .of(user.getUsername())
-                    .map(name -> info(tenant, user, null, name.orElse(null), null)));
+        .compose(user ->
+            new DisplayNameReader(records.client(), tenant.getTenantId())
+                .of(user.getUsername())
+                .map(name -> info(tenant, user, null, name.orElse(null), null)));
   }
 
   private Future<UserInfo> create(Call<CreateUser> call) {
@@ -156,22 +151,12 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         update.getDisabled() && ExternalAccess.isUser(request.user())
             ? new BlockCheck(records.client(), tenant.getTenantId()).of(request.user())
             : Future.succeededFuture(BlockCheck.Result.NONE);
-    return checked.compose(
-        check ->
-            records
-                .change(
-                    call,
-                    tenant,
-                    IdentityChange.newBuilder().setUpdateUser(update),
-                    request.ifMatch())
-                .map(
-                    changed ->
-                        info(
-                            tenant,
-                            changed.getUser(),
-                            null,
-                            check.displayName(),
-                            check.warning())));
+    return checked.compose(check ->
+        records
+            .change(
+                call, tenant, IdentityChange.newBuilder().setUpdateUser(update), request.ifMatch())
+            .map(changed ->
+                info(tenant, changed.getUser(), null, check.displayName(), check.warning())));
   }
 
   private Future<UserInfo> resetPassword(Call<ResetPassword> call) {

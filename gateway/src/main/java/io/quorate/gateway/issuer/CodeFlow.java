@@ -89,11 +89,10 @@ public record CodeFlow(SingleSignOn providers, IdTokens idTokens) {
                 "code", response.code(),
                 "redirect_uri", response.redirectUri(),
                 "code_verifier", response.codeVerifier()))
-        .compose(
-            tokens -> {
-              ProviderClient.requireSuccess(tokens, "the provider has rejected the code");
-              return idTokens.identify(provider, tokens, expected);
-            });
+        .compose(tokens -> {
+          ProviderClient.requireSuccess(tokens, "the provider has rejected the code");
+          return idTokens.identify(provider, tokens, expected);
+        });
   }
 
   private static String bound(String purpose, String issuer, String verifier) {

@@ -82,10 +82,9 @@ final class GrantMatch {
             .value(claim)
             .filter(value -> value instanceof String || value instanceof Number)
             .map(Object::toString)
-            .orElseThrow(
-                () ->
-                    ProviderRejection.of(
-                        "the claim " + claim + ", which names the user, is missing", sent(claims)));
+            .orElseThrow(() ->
+                ProviderRejection.of(
+                    "the claim " + claim + ", which names the user, is missing", sent(claims)));
     ProviderRejection.require(
         !name.isBlank()
             && name.length() <= MAX_NAME_LENGTH
@@ -103,12 +102,11 @@ final class GrantMatch {
         .filter(name -> !name.isEmpty())
         .findFirst()
         .filter(name -> !name.equals(id))
-        .map(
-            name ->
-                name.codePoints()
-                    .limit(MAX_DISPLAY_CODE_POINTS)
-                    .mapToObj(Character::toString)
-                    .collect(Collectors.joining()))
+        .map(name ->
+            name.codePoints()
+                .limit(MAX_DISPLAY_CODE_POINTS)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining()))
         .orElse("");
   }
 
@@ -147,12 +145,11 @@ final class GrantMatch {
         .setAudience(issuer.getAudience())
         .addAllClaims(
             grants.stream()
-                .map(
-                    grant ->
-                        ExternalSession.Claim.newBuilder()
-                            .setName(grant.getClaim())
-                            .setValue(grant.getValue())
-                            .build())
+                .map(grant ->
+                    ExternalSession.Claim.newBuilder()
+                        .setName(grant.getClaim())
+                        .setValue(grant.getValue())
+                        .build())
                 .distinct()
                 .toList())
         .build();

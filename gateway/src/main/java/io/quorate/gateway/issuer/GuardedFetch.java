@@ -79,10 +79,9 @@ final class GuardedFetch {
             file -> options.setTrustOptions(new PemTrustOptions().addCertPath(file.toString())));
     access
         .proxy()
-        .ifPresent(
-            proxy ->
-                options.setProxyOptions(
-                    new ProxyOptions().setHost(proxy.host()).setPort(proxy.port())));
+        .ifPresent(proxy ->
+            options.setProxyOptions(
+                new ProxyOptions().setHost(proxy.host()).setPort(proxy.port())));
     this.client = vertx.createHttpClient(options);
   }
 
@@ -182,16 +181,14 @@ final class GuardedFetch {
             : vertx
                 .executeBlocking(() -> addresses(host), false)
                 .compose(addresses -> connect(url, addresses));
-    return connected.compose(
-        request ->
-            send.apply(request.putHeader("Accept", "application/json"))
-                .compose(
-                    response ->
-                        body(response, statuses)
-                            .compose(body -> decode.apply(response, body))
-                            .compose(json -> requireOutcome(response.statusCode(), json)))
-                .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
-                .onFailure(failed -> request.reset()));
+    return connected.compose(request ->
+        send.apply(request.putHeader("Accept", "application/json"))
+            .compose(response ->
+                body(response, statuses)
+                    .compose(body -> decode.apply(response, body))
+                    .compose(json -> requireOutcome(response.statusCode(), json)))
+            .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
+            .onFailure(failed -> request.reset()));
   }
 
   /**
@@ -236,12 +233,11 @@ final class GuardedFetch {
     return client
         .request(options)
         .onSuccess(request -> reachable.put(url.getHost(), address))
-        .recover(
-            failure ->
-                addresses.size() == 1
-                    ? Future.failedFuture(failure)
-                    : connect(url, addresses.subList(1, addresses.size()))
-                        .recover(later -> Future.failedFuture(failure)));
+        .recover(failure ->
+            addresses.size() == 1
+                ? Future.failedFuture(failure)
+                : connect(url, addresses.subList(1, addresses.size()))
+                    .recover(later -> Future.failedFuture(failure)));
   }
 
   /** The parser's error is dropped, because it quotes the response, which can contain tokens. */
@@ -276,14 +272,13 @@ final class GuardedFetch {
       whole.fail(new IOException("it returns HTTP " + response.statusCode()));
     }
     Buffer body = Buffer.buffer();
-    response.handler(
-        chunk -> {
-          if (body.length() + chunk.length() > MAX_BYTES) {
-            whole.tryFail(new IOException("its response has more than " + MAX_BYTES + " bytes"));
-          } else {
-            body.appendBuffer(chunk);
-          }
-        });
+    response.handler(chunk -> {
+      if (body.length() + chunk.length() > MAX_BYTES) {
+        whole.tryFail(new IOException("its response has more than " + MAX_BYTES + " bytes"));
+      } else {
+        body.appendBuffer(chunk);
+      }
+    });
     response.endHandler(end -> whole.tryComplete(body));
     return whole.future();
   }

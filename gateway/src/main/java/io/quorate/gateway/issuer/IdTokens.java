@@ -35,14 +35,13 @@ record IdTokens(
     return exchange
         .keysOf(provider.issuer())
         .verify(token, true)
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    failure instanceof ProviderRejection cause
-                            && cause.code() == ErrorCode.ISSUER_UNAVAILABLE
-                        ? cause.shownAs(
-                            "single sign-on failed: " + cause.reason() + "; sign in again later")
-                        : failure))
+        .recover(failure ->
+            Future.failedFuture(
+                failure instanceof ProviderRejection cause
+                        && cause.code() == ErrorCode.ISSUER_UNAVAILABLE
+                    ? cause.shownAs(
+                        "single sign-on failed: " + cause.reason() + "; sign in again later")
+                    : failure))
         .compose(signed -> identify(provider, token.claims(), response, expected));
   }
 
@@ -102,11 +101,10 @@ record IdTokens(
     return provider
         .fetch()
         .get(url, accessToken, jwt -> signedUserInfo(issuer, jwt))
-        .compose(
-            info ->
-                info.getValue("sub") instanceof String subject && subject.equals(token.get("sub"))
-                    ? Future.succeededFuture(info.getMap())
-                    : Future.failedFuture(new IOException("its sub differs from the ID token's")));
+        .compose(info ->
+            info.getValue("sub") instanceof String subject && subject.equals(token.get("sub"))
+                ? Future.succeededFuture(info.getMap())
+                : Future.failedFuture(new IOException("its sub differs from the ID token's")));
   }
 
   /** Verifies a signed response of UserInfo (Core, 5.3.2), which has no expiry. */

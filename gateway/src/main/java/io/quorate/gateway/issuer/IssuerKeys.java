@@ -138,14 +138,13 @@ final class IssuerKeys {
     }
     return documents
         .keySet(url)
-        .compose(
-            set -> {
-              keys = KeySet.parse(issuer, set);
-              configuration = discovered;
-              fetchedAtMs = clock.millis();
-              outage = null;
-              return Future.succeededFuture();
-            });
+        .compose(set -> {
+          keys = KeySet.parse(issuer, set);
+          configuration = discovered;
+          fetchedAtMs = clock.millis();
+          outage = null;
+          return Future.succeededFuture();
+        });
   }
 
   private Future<Void> failed(Throwable failure) {

@@ -68,11 +68,10 @@ record ProviderClient(
     return vertx
         .executeBlocking(this::secret, false)
         .compose(secret -> post(url, parameters, secret).map(got -> hide(got, parameters, secret)))
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    ProviderRejection.unavailable(
-                        "the provider's " + endpointName + " can't be used", failure.toString())));
+        .recover(failure ->
+            Future.failedFuture(
+                ProviderRejection.unavailable(
+                    "the provider's " + endpointName + " can't be used", failure.toString())));
   }
 
   /** The document lists the provider's methods, but a client may be registered for only one. */
@@ -86,11 +85,10 @@ record ProviderClient(
     }
     return fetch
         .post(url, form(parameters), Optional.of("Basic " + basic(secret.get())))
-        .compose(
-            response ->
-                rejectsClient(response) && supports(POST)
-                    ? fetch.post(url, form(inBody), Optional.empty())
-                    : Future.succeededFuture(response));
+        .compose(response ->
+            rejectsClient(response) && supports(POST)
+                ? fetch.post(url, form(inBody), Optional.empty())
+                : Future.succeededFuture(response));
   }
 
   private String basic(String secret) {
@@ -119,12 +117,11 @@ record ProviderClient(
       String text =
           secret
               .filter(known -> !known.isEmpty())
-              .map(
-                  known ->
-                      description
-                          .replace(basic(known), "***")
-                          .replace(encoded(known), "***")
-                          .replace(known, "***"))
+              .map(known ->
+                  description
+                      .replace(basic(known), "***")
+                      .replace(encoded(known), "***")
+                      .replace(known, "***"))
               .orElse(description);
       for (String name : List.of("code", "device_code", "code_verifier")) {
         String value = parameters.getOrDefault(name, "");

@@ -31,15 +31,14 @@ final class RejectionLog {
   <T> Future<T> around(String issuer, Supplier<Future<T>> step) {
     return Future.succeededFuture()
         .compose(now -> step.get())
-        .recover(
-            failure -> {
-              if (!(failure instanceof ProviderRejection rejection)) {
-                return Future.failedFuture(failure);
-              }
-              ProviderRejection named = rejection.at(issuer);
-              write("sign-in through an issuer failed", named);
-              return Future.failedFuture(named);
-            });
+        .recover(failure -> {
+          if (!(failure instanceof ProviderRejection rejection)) {
+            return Future.failedFuture(failure);
+          }
+          ProviderRejection named = rejection.at(issuer);
+          write("sign-in through an issuer failed", named);
+          return Future.failedFuture(named);
+        });
   }
 
   void write(String event, ProviderRejection cause) {

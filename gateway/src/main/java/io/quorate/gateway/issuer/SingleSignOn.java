@@ -97,10 +97,9 @@ public final class SingleSignOn {
         issuers()
             .filter(known -> known.getName().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    QuorateException.invalid(
-                        "issuer", "invalid issuer: none with this name offers single sign-on"));
+            .orElseThrow(() ->
+                QuorateException.invalid(
+                    "issuer", "invalid issuer: none with this name offers single sign-on"));
     FormatLevel.SELF_SERVICE.require(catalogs.current(), "single sign-on");
     return issuer;
   }

@@ -35,10 +35,9 @@ public final class TokenExchange {
     this.apiServers =
         access
             .kubernetes()
-            .map(
-                cluster ->
-                    Map.<String, IssuerDocuments>of(
-                        cluster.url(), IssuerDocuments.AtApiServer.of(vertx, cluster)))
+            .map(cluster ->
+                Map.<String, IssuerDocuments>of(
+                    cluster.url(), IssuerDocuments.AtApiServer.of(vertx, cluster)))
             .orElse(Map.of());
     this.rejections = new RejectionLog(clock);
   }
@@ -60,13 +59,12 @@ public final class TokenExchange {
                     token.orElseThrow(() -> ProviderRejection.of("the token is not a JWT", "")),
                     issuers,
                     tenant))
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    failure instanceof ProviderRejection rejection
-                            && rejection.code() == ErrorCode.UNAUTHENTICATED
-                        ? rejection.shownAs(REJECTED)
-                        : failure));
+        .recover(failure ->
+            Future.failedFuture(
+                failure instanceof ProviderRejection rejection
+                        && rejection.code() == ErrorCode.UNAUTHENTICATED
+                    ? rejection.shownAs(REJECTED)
+                    : failure));
   }
 
   /** Issuers can share a URL. If none has the token's audience, a later check says so. */
@@ -106,9 +104,8 @@ public final class TokenExchange {
       return issuers.size() == 1
           ? Future.failedFuture(rejection)
           : firstIdentity(issuers.subList(1, issuers.size()), token, tenant)
-              .recover(
-                  later ->
-                      Future.failedFuture(later instanceof ProviderRejection ? rejection : later));
+              .recover(later ->
+                  Future.failedFuture(later instanceof ProviderRejection ? rejection : later));
     }
   }
 

@@ -84,13 +84,12 @@ public record StrictJson(JsonParser json) {
   /** Reads an object that has one member, whose name says what it is. */
   public <T> T choice(String known, Choice<T> choice) throws IOException {
     List<T> read = new ArrayList<>(1);
-    object(
-        name -> {
-          if (!read.isEmpty()) {
-            throw invalid("it must be one of " + known + ", not several");
-          }
-          read.add(choice.read(name));
-        });
+    object(name -> {
+      if (!read.isEmpty()) {
+        throw invalid("it must be one of " + known + ", not several");
+      }
+      read.add(choice.read(name));
+    });
     if (read.isEmpty()) {
       throw invalid("it needs one of " + known);
     }

@@ -84,9 +84,8 @@ public final class BatchExecution {
         .leases()
         .requireAll(caller, KeyOperation.leaseIds(operations), deadlineNanos)
         .compose(may -> batch.start())
-        .compose(
-            results ->
-                plane.toSerialize(caller.tenantId(), results.size(), batch.responseBytes, results));
+        .compose(results ->
+            plane.toSerialize(caller.tenantId(), results.size(), batch.responseBytes, results));
   }
 
   private static int mostInFlight(List<KeyOperation> operations) {

@@ -28,19 +28,18 @@ final class BatchReader {
 
   private static List<KeyOperation> body(StrictJson json) throws IOException {
     AtomicReference<@Nullable List<KeyOperation>> operations = new AtomicReference<>();
-    json.object(
-        name -> {
-          if (!name.equals("operations")) {
-            throw StrictJson.unknown(name, "operations");
-          }
-          operations.set(
-              json.list(
-                  "operation",
-                  Limits.MAX_BATCH_OPERATIONS,
-                  invalid("a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations"),
-                  element ->
-                      element.choice(OperationMembers.ON_KEY, kind -> operation(kind, element))));
-        });
+    json.object(name -> {
+      if (!name.equals("operations")) {
+        throw StrictJson.unknown(name, "operations");
+      }
+      operations.set(
+          json.list(
+              "operation",
+              Limits.MAX_BATCH_OPERATIONS,
+              invalid("a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations"),
+              element ->
+                  element.choice(OperationMembers.ON_KEY, kind -> operation(kind, element))));
+    });
     List<KeyOperation> read = operations.get();
     if (read == null) {
       throw invalidField("operations", "is missing");

@@ -66,19 +66,18 @@ public record CompactRoute(
     }
 
     Request read(StrictJson json) throws IOException {
-      json.object(
-          name -> {
-            switch (name) {
-              case "revision" -> {
-                revision = json.number("a revision");
-                hasRevision = true;
-              }
-              case "raise" -> raise = json.flag(name);
-              case "key" -> key = Keys.check(json.bytes());
-              case "prefix" -> prefix = Keys.checkBound(json.bytes());
-              default -> throw StrictJson.unknown(name, "revision, raise, key, prefix");
-            }
-          });
+      json.object(name -> {
+        switch (name) {
+          case "revision" -> {
+            revision = json.number("a revision");
+            hasRevision = true;
+          }
+          case "raise" -> raise = json.flag(name);
+          case "key" -> key = Keys.check(json.bytes());
+          case "prefix" -> prefix = Keys.checkBound(json.bytes());
+          default -> throw StrictJson.unknown(name, "revision, raise, key, prefix");
+        }
+      });
       if (revision < 0 || (revision != 0 && raise)) {
         throw QuorateException.invalidField(
             "revision", "must not be negative, and excludes 'raise'");
@@ -115,10 +114,9 @@ public record CompactRoute(
           Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
           recordPurge(requestKey, request, actor)
               .compose(recorded -> purge(exchange, requestKey, request, actor))
-              .compose(
-                  purged ->
-                      compact(requestKey, request, actor)
-                          .map(response -> response.put("purged", purged)))
+              .compose(purged ->
+                  compact(requestKey, request, actor)
+                      .map(response -> response.put("purged", purged)))
               .compose(response -> recordPurge(requestKey, request, actor).map(response))
               .onComplete(exchange::json, exchange::fail);
         });
@@ -173,16 +171,15 @@ public record CompactRoute(
     int first = key == null ? 0 : tenant.shardOf(key);
     return deletion
         .run(first, key == null ? tenant.shards() : first + 1, purgeTimeoutMs)
-        .onComplete(
-            ended -> {
-              if (deletion.deleted() > 0 || key != null || prefix.length > 0) {
-                journal.purged(
-                    actor,
-                    key == null ? KeyEvents.prefix(prefix) : KeyEvents.key(key),
-                    ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code(),
-                    deletion.deleted());
-              }
-            })
+        .onComplete(ended -> {
+          if (deletion.deleted() > 0 || key != null || prefix.length > 0) {
+            journal.purged(
+                actor,
+                key == null ? KeyEvents.prefix(prefix) : KeyEvents.key(key),
+                ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code(),
+                deletion.deleted());
+          }
+        })
         .map(done -> deletion.deleted());
   }
 

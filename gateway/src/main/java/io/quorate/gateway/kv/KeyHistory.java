@@ -98,11 +98,10 @@ record KeyHistory(Dispatcher dispatcher, int tenantId, byte[] key, long deadline
                     ? Future.failedFuture(failure)
                     // The window has passed the token since the previous page.
                     : kept(List.of(), new Token(from.upTo(), 0), limit)
-                        .compose(
-                            page ->
-                                page.kept().isEmpty()
-                                    ? Future.failedFuture(failure)
-                                    : Future.succeededFuture(page)));
+                        .compose(page ->
+                            page.kept().isEmpty()
+                                ? Future.failedFuture(failure)
+                                : Future.succeededFuture(page)));
   }
 
   private Future<Page> after(VersionPage recent, Token from, int limit) {
@@ -133,14 +132,11 @@ record KeyHistory(Dispatcher dispatcher, int tenantId, byte[] key, long deadline
                 limit,
                 key,
                 dispatcher.routing().table().hasLastingUndo()))
-        .map(
-            page ->
-                new Page(
-                    recent,
-                    page.versions(),
-                    page.more()
-                        ? new Token(from.upTo(), from.kept() + page.versions().size())
-                        : null));
+        .map(page ->
+            new Page(
+                recent,
+                page.versions(),
+                page.more() ? new Token(from.upTo(), from.kept() + page.versions().size()) : null));
   }
 
   private Future<VersionPage> read(BiFunction<Integer, Long, ReadOperation> operation) {

@@ -97,11 +97,10 @@ public final class KeyPolls {
     Deadline deadline = new Deadline(nowNanos() + waitMs * 1_000_000, ++lastNumber);
     count(tenantId, weight);
     poll.result()
-        .onComplete(
-            ended -> {
-              waiting.remove(deadline);
-              count(tenantId, -weight);
-            });
+        .onComplete(ended -> {
+          waiting.remove(deadline);
+          count(tenantId, -weight);
+        });
     if (waitMs == 0) {
       poll.timeOut();
     } else {

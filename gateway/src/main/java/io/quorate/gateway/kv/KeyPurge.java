@@ -27,14 +27,12 @@ record KeyPurge(Dispatcher dispatcher, RequestKey requestKey, byte[] names, long
   Future<SortedMap<String, Long>> run() {
     return new TenantWideWrite(dispatcher, requestKey, this, deadlineNanos)
         .run()
-        .map(
-            outcomes -> {
-              SortedMap<String, Long> revisions = new TreeMap<>();
-              outcomes.forEach(
-                  (groupId, outcome) ->
-                      revisions.put(groupId, TenantCompaction.revisionOf(outcome)));
-              return revisions;
-            });
+        .map(outcomes -> {
+          SortedMap<String, Long> revisions = new TreeMap<>();
+          outcomes.forEach(
+              (groupId, outcome) -> revisions.put(groupId, TenantCompaction.revisionOf(outcome)));
+          return revisions;
+        });
   }
 
   @Override

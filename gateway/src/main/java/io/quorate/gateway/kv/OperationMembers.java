@@ -87,13 +87,12 @@ final class OperationMembers {
   static OperationMembers read(StrictJson json, String known) throws IOException {
     OperationMembers members = new OperationMembers();
     List<String> names = List.of(known.split(", "));
-    json.object(
-        name -> {
-          if (!names.contains(name)) {
-            throw StrictJson.unknown(name, known);
-          }
-          members.read(name, json);
-        });
+    json.object(name -> {
+      if (!names.contains(name)) {
+        throw StrictJson.unknown(name, known);
+      }
+      members.read(name, json);
+    });
     return members;
   }
 

@@ -136,9 +136,8 @@ final class Preconditions {
     }
     long[] revisions =
         tags.tags().stream()
-            .filter(
-                tag ->
-                    !tag.weak() && tag.revision() != 0 && tag.revision() != EntityTags.NO_REVISION)
+            .filter(tag ->
+                !tag.weak() && tag.revision() != 0 && tag.revision() != EntityTags.NO_REVISION)
             .mapToLong(EntityTags.Tag::revision)
             .toArray();
     if (revisions.length > Limits.MAX_CONDITION_REVISIONS) {

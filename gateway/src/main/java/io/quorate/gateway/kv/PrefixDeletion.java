@@ -71,21 +71,19 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
             (step, shard) -> undo.add(shard, step));
     deletion
         .run(0, tenant.shards(), timeoutMs)
-        .map(
-            finished ->
-                undo.revisions(
-                    Objects.requireNonNullElse(
-                        plane.dispatcher().routing().table().find(caller.tenantId()), tenant)))
-        .andThen(
-            ended -> {
-              String result = ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code();
-              journal.prefixDeleted(
-                  actor,
-                  prefix,
-                  result,
-                  deletion.deleted(),
-                  new PriorState(receivedMs, ended.succeeded() ? ended.result() : Map.of()));
-            })
+        .map(finished ->
+            undo.revisions(
+                Objects.requireNonNullElse(
+                    plane.dispatcher().routing().table().find(caller.tenantId()), tenant)))
+        .andThen(ended -> {
+          String result = ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code();
+          journal.prefixDeleted(
+              actor,
+              prefix,
+              result,
+              deletion.deleted(),
+              new PriorState(receivedMs, ended.succeeded() ? ended.result() : Map.of()));
+        })
         .onComplete(
             revisions -> respond(exchange, deletion.deleted(), revisions),
             failure -> fail(exchange, deletion.deleted(), Problems.errorOf(failure)));

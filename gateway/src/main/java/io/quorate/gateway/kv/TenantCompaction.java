@@ -36,14 +36,12 @@ public record TenantCompaction(
   /** Returns for each group a revision from which on the tenant's keys can be read. */
   public Future<SortedMap<String, Long>> run() {
     return completed(new TenantWideWrite(dispatcher, requestKey, this, deadlineNanos).run())
-        .map(
-            outcomes -> {
-              SortedMap<String, Long> revisions = new TreeMap<>();
-              outcomes.forEach(
-                  (groupId, outcome) ->
-                      revisions.put(groupId, revision == 0 ? revisionOf(outcome) : revision));
-              return revisions;
-            });
+        .map(outcomes -> {
+          SortedMap<String, Long> revisions = new TreeMap<>();
+          outcomes.forEach((groupId, outcome) ->
+              revisions.put(groupId, revision == 0 ? revisionOf(outcome) : revision));
+          return revisions;
+        });
   }
 
   /**
@@ -52,16 +50,15 @@ public record TenantCompaction(
    * between the two steps.
    */
   public <T> Future<T> completed(Future<T> atOwner) {
-    return atOwner.transform(
-        ended ->
-            revision != 0
-                    && (ended.succeeded()
-                        || Problems.codeOf(ended.cause()) == ErrorCode.REVISION_COMPACTED)
-                ? dispatcher
-                    .retryStale(deadlineNanos, () -> compactFormerOwners(route()))
-                    .recover(failure -> Future.failedFuture(incomplete(failure)))
-                    .compose(all -> atOwner)
-                : atOwner);
+    return atOwner.transform(ended ->
+        revision != 0
+                && (ended.succeeded()
+                    || Problems.codeOf(ended.cause()) == ErrorCode.REVISION_COMPACTED)
+            ? dispatcher
+                .retryStale(deadlineNanos, () -> compactFormerOwners(route()))
+                .recover(failure -> Future.failedFuture(incomplete(failure)))
+                .compose(all -> atOwner)
+            : atOwner);
   }
 
   private static QuorateException incomplete(Throwable failure) {

@@ -37,15 +37,14 @@ final class TxnReader {
   }
 
   private Txn txn(StrictJson json) throws IOException {
-    json.object(
-        name -> {
-          switch (name) {
-            case "compare" -> compares = list(json, name, ComparisonReader::read);
-            case "success" -> success = steps(json, name);
-            case "failure" -> failure = steps(json, name);
-            default -> throw StrictJson.unknown(name, "compare, success, failure");
-          }
-        });
+    json.object(name -> {
+      switch (name) {
+        case "compare" -> compares = list(json, name, ComparisonReader::read);
+        case "success" -> success = steps(json, name);
+        case "failure" -> failure = steps(json, name);
+        default -> throw StrictJson.unknown(name, "compare, success, failure");
+      }
+    });
     return new Txn(
         Stream.concat(compares.stream(), conditions.stream()).toList(), success, failure);
   }

@@ -78,26 +78,23 @@ public final class TxnRoute {
         .leases()
         .requireAll(caller, txn.leaseIds(), deadlineNanos)
         .compose(may -> plane.dispatcher().transact(requestKey.only(), txn, deadlineNanos))
-        .compose(
-            outcome -> {
-              Outcome.Committed committed = Refusals.committed(outcome);
-              deletions.committed(
-                  () -> KeyEvents.actor(caller, remote),
-                  () ->
-                      PriorState.ofTransaction(
-                          receivedMs,
-                          plane.dispatcher().routing().table().find(tenantId),
-                          committed),
-                  txn,
-                  committed);
-              int bytes = valueBytes(committed);
-              if (!plane.hasRoom(tenantId, bytes)) {
-                throw branch(txn, committed.succeeded()).writes()
-                    ? responseDropped()
-                    : DataPlane.noRoom();
-              }
-              return plane.toSerialize(tenantId, rowCount(committed), bytes, committed);
-            });
+        .compose(outcome -> {
+          Outcome.Committed committed = Refusals.committed(outcome);
+          deletions.committed(
+              () -> KeyEvents.actor(caller, remote),
+              () ->
+                  PriorState.ofTransaction(
+                      receivedMs, plane.dispatcher().routing().table().find(tenantId), committed),
+              txn,
+              committed);
+          int bytes = valueBytes(committed);
+          if (!plane.hasRoom(tenantId, bytes)) {
+            throw branch(txn, committed.succeeded()).writes()
+                ? responseDropped()
+                : DataPlane.noRoom();
+          }
+          return plane.toSerialize(tenantId, rowCount(committed), bytes, committed);
+        });
   }
 
   /**

@@ -27,16 +27,15 @@ final class UndoPosition {
   Map<String, Long> revisions(TenantRoute tenant) {
     Map<String, Long> before = new HashMap<>();
     Set<Handover> later = new HashSet<>();
-    firstSteps.forEach(
-        (shard, step) -> {
-          ShardLayout then = tenant.layout(shard);
-          while (then.hasPrevious() && step.revision() < then.begunBy().getTargetRevision()) {
-            later.add(then.begunBy());
-            then = then.previous();
-          }
-          long revision = step.count() == 0 ? step.revision() : step.revision() - 1;
-          before.merge(then.groupIds().get(0), revision, Math::min);
-        });
+    firstSteps.forEach((shard, step) -> {
+      ShardLayout then = tenant.layout(shard);
+      while (then.hasPrevious() && step.revision() < then.begunBy().getTargetRevision()) {
+        later.add(then.begunBy());
+        then = then.previous();
+      }
+      long revision = step.count() == 0 ? step.revision() : step.revision() - 1;
+      before.merge(then.groupIds().get(0), revision, Math::min);
+    });
     ShardLayout first = tenant.layout(-1);
     while (!later.isEmpty() && first.hasPrevious()) {
       later.remove(first.begunBy());

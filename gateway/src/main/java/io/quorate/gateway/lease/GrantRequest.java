@@ -27,15 +27,14 @@ final class GrantRequest {
   }
 
   private LeaseGrant members(StrictJson json) throws IOException {
-    json.object(
-        name -> {
-          switch (name) {
-            case "ttl" -> ttlMs = Lifetimes.ttlMs(json);
-            case "id" -> chosenId = chosenId(json);
-            case "scope" -> scope = Keys.check(json.bytes());
-            default -> throw StrictJson.unknown(name, "ttl, id, scope");
-          }
-        });
+    json.object(name -> {
+      switch (name) {
+        case "ttl" -> ttlMs = Lifetimes.ttlMs(json);
+        case "id" -> chosenId = chosenId(json);
+        case "scope" -> scope = Keys.check(json.bytes());
+        default -> throw StrictJson.unknown(name, "ttl, id, scope");
+      }
+    });
     if (ttlMs == 0) {
       throw ErrorCode.TTL_INVALID.error("'ttl' is missing").withField("ttl");
     }

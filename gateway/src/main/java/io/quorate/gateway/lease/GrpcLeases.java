@@ -74,12 +74,11 @@ public record GrpcLeases(LeaseOperations leases) {
     Authorizer.requireRead(caller, NO_BOUND, NO_BOUND);
     return leases
         .list(caller.tenantId(), request.getAfterId(), limit, deadline)
-        .map(
-            page -> {
-              LeaseListResponse.Builder response = LeaseListResponse.newBuilder();
-              page.leases().forEach(lease -> response.addLeases(LeaseMessages.message(lease)));
-              return response.setMore(page.more()).build();
-            });
+        .map(page -> {
+          LeaseListResponse.Builder response = LeaseListResponse.newBuilder();
+          page.leases().forEach(lease -> response.addLeases(LeaseMessages.message(lease)));
+          return response.setMore(page.more()).build();
+        });
   }
 
   static long checked(long leaseId) {

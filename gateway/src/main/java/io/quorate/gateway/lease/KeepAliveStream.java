@@ -55,12 +55,11 @@ final class KeepAliveStream {
         responded
             .compose(
                 before -> ttlMs.transform(ended -> call.reply().sendAhead(message(leaseId, ended))))
-            .onComplete(
-                taken -> {
-                  if (inFlight-- == MAX_IN_FLIGHT) {
-                    hasRoom.complete();
-                  }
-                });
+            .onComplete(taken -> {
+              if (inFlight-- == MAX_IN_FLIGHT) {
+                hasRoom.complete();
+              }
+            });
     return inFlight == MAX_IN_FLIGHT ? hasRoom.future() : Future.succeededFuture();
   }
 

@@ -108,13 +108,12 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
     RequestKey attempt = unique(tenantId);
     return Future.succeededFuture()
         .map(now -> leaseId(requestKey, new LeaseGrant(ttlMs, 0, scope)))
-        .compose(
-            leaseId ->
-                grant(attempt, leaseId, ttlMs, deadlineNanos)
-                    .recover(
-                        Problems.handling(
-                            ErrorCode.LEASE_EXISTS,
-                            exists -> keepAlive(tenantId, leaseId, deadlineNanos).map(leaseId))));
+        .compose(leaseId ->
+            grant(attempt, leaseId, ttlMs, deadlineNanos)
+                .recover(
+                    Problems.handling(
+                        ErrorCode.LEASE_EXISTS,
+                        exists -> keepAlive(tenantId, leaseId, deadlineNanos).map(leaseId))));
   }
 
   private Future<Long> grant(RequestKey requestKey, long leaseId, long ttlMs, long deadlineNanos) {
@@ -156,36 +155,33 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
         deadlineNanos,
         () ->
             fanOut(() -> shards.apply(route(tenantId)), send)
-                .map(
-                    replies -> {
-                      for (Future<ReadResult> reply : replies) {
-                        if (reply.result() instanceof ReadResult.Refused refused
-                            && refused.code() == ErrorCode.STALE_EPOCH) {
-                          throw Refusals.of(refused);
-                        }
-                      }
-                      return replies;
-                    }));
+                .map(replies -> {
+                  for (Future<ReadResult> reply : replies) {
+                    if (reply.result() instanceof ReadResult.Refused refused
+                        && refused.code() == ErrorCode.STALE_EPOCH) {
+                      throw Refusals.of(refused);
+                    }
+                  }
+                  return replies;
+                }));
   }
 
   /** Renews a lease in all its groups, and returns the replies of the last round. */
   private Future<List<Future<Outcome>>> renewAll(int tenantId, long leaseId, long deadlineNanos) {
     return Future.succeededFuture()
         .map(now -> route(tenantId))
-        .compose(
-            route ->
-                fanOut(
-                        () -> LeaseShards.of(route, leaseId),
-                        shard ->
-                            dispatcher.write(
-                                WriteOrigin.of(tenantId),
-                                new Operation.KeepLease(tenantId, shard, 0, leaseId),
-                                deadlineNanos))
-                    .compose(
-                        replies ->
-                            mayHaveMissedAGroup(tenantId, leaseId, route.epoch())
-                                ? renewAll(tenantId, leaseId, deadlineNanos)
-                                : Future.succeededFuture(replies)));
+        .compose(route ->
+            fanOut(
+                    () -> LeaseShards.of(route, leaseId),
+                    shard ->
+                        dispatcher.write(
+                            WriteOrigin.of(tenantId),
+                            new Operation.KeepLease(tenantId, shard, 0, leaseId),
+                            deadlineNanos))
+                .compose(replies ->
+                    mayHaveMissedAGroup(tenantId, leaseId, route.epoch())
+                        ? renewAll(tenantId, leaseId, deadlineNanos)
+                        : Future.succeededFuture(replies)));
   }
 
   private long leaseId(RequestKey requestKey, LeaseGrant grant) {
@@ -201,17 +197,16 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   public Future<Long> keepAlive(int tenantId, long leaseId, long deadlineNanos) {
     RequestKey unnamed = new RequestKey(tenantId, null, null);
     return renewAll(tenantId, leaseId, deadlineNanos)
-        .map(
-            replies -> {
-              if (replies.stream().anyMatch(LeaseOperations::isGone)) {
-                if (!replies.stream().allMatch(LeaseOperations::isGone)) {
-                  // Best effort: the lease expires in any group that this does not reach.
-                  var unused = revoke(unnamed, leaseId, deadlineNanos);
-                }
-                throw LeaseShards.notFound(leaseId);
-              }
-              return replies.stream().mapToLong(reply -> leased(reply).ttlMs()).min().orElseThrow();
-            });
+        .map(replies -> {
+          if (replies.stream().anyMatch(LeaseOperations::isGone)) {
+            if (!replies.stream().allMatch(LeaseOperations::isGone)) {
+              // Best effort: the lease expires in any group that this does not reach.
+              var unused = revoke(unnamed, leaseId, deadlineNanos);
+            }
+            throw LeaseShards.notFound(leaseId);
+          }
+          return replies.stream().mapToLong(reply -> leased(reply).ttlMs()).min().orElseThrow();
+        });
   }
 
   /**
@@ -232,11 +227,10 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
           write
               .run()
               .map(all -> all.values().stream().mapToLong(LeaseOperations::keysOf).sum())
-              .compose(
-                  keys ->
-                      write.wasRestarted()
-                          ? awaitEnd(requestKey.tenantId(), leaseId, deadlineNanos).map(keys)
-                          : Future.succeededFuture(keys));
+              .compose(keys ->
+                  write.wasRestarted()
+                      ? awaitEnd(requestKey.tenantId(), leaseId, deadlineNanos).map(keys)
+                      : Future.succeededFuture(keys));
     }
     return deleted.recover(
         Problems.handling(
@@ -260,20 +254,19 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
                 new ReadOperation.WithRevision(
                     new ReadOperation.Lease(tenantId, shard, epoch, leaseId, 0, LeaseKey.FIRST),
                     true))
-        .transform(
-            read -> {
-              boolean isEnding =
-                  read.succeeded()
-                      && read.result().stream()
-                          .anyMatch(reply -> reply.result() instanceof ReadResult.AtRevision);
-              if (!isEnding || dispatcher.timer().nanoTime() - deadlineNanos >= 0) {
-                return Future.succeededFuture();
-              }
-              return dispatcher
-                  .timer()
-                  .after(ENDING_POLL_MS)
-                  .compose(now -> awaitEnd(tenantId, leaseId, deadlineNanos));
-            });
+        .transform(read -> {
+          boolean isEnding =
+              read.succeeded()
+                  && read.result().stream()
+                      .anyMatch(reply -> reply.result() instanceof ReadResult.AtRevision);
+          if (!isEnding || dispatcher.timer().nanoTime() - deadlineNanos >= 0) {
+            return Future.succeededFuture();
+          }
+          return dispatcher
+              .timer()
+              .after(ENDING_POLL_MS)
+              .compose(now -> awaitEnd(tenantId, leaseId, deadlineNanos));
+        });
   }
 
   /**
@@ -294,11 +287,10 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   /** Reads a lease and optionally its keys, all of which the caller must be allowed to read. */
   Future<MergedLease> info(Principal caller, long leaseId, boolean withKeys, long deadlineNanos) {
     return info(caller.tenantId(), leaseId, withKeys ? Limits.MAX_LEASE_PAGE : 0, deadlineNanos)
-        .map(
-            lease -> {
-              lease.keys().forEach(key -> Authorizer.requireRead(caller, key));
-              return lease;
-            });
+        .map(lease -> {
+          lease.keys().forEach(key -> Authorizer.requireRead(caller, key));
+          return lease;
+        });
   }
 
   /**
@@ -310,11 +302,10 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
       return Future.succeededFuture();
     }
     return info(caller.tenantId(), leaseId, Limits.MAX_LEASE_PAGE, deadlineNanos)
-        .map(
-            lease -> {
-              Authorizer.requireLease(caller, lease.keys(), lease.moreKeys());
-              return null;
-            });
+        .map(lease -> {
+          Authorizer.requireLease(caller, lease.keys(), lease.moreKeys());
+          return null;
+        });
   }
 
   /** Lists the tenant's leases in id order. */

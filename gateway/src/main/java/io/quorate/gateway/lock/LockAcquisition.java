@@ -282,14 +282,13 @@ final class LockAcquisition {
   private void checkOwnPlace(Candidate before, long revision) {
     dispatcher
         .get(tenantId, options.name().key(leaseId), 0, true, false, plane.deadline())
-        .onComplete(
-            result -> {
-              if (result.result() instanceof ReadResult.Absent && stopWaiting()) {
-                lost();
-              } else {
-                followStill(before, revision);
-              }
-            });
+        .onComplete(result -> {
+          if (result.result() instanceof ReadResult.Absent && stopWaiting()) {
+            lost();
+          } else {
+            followStill(before, revision);
+          }
+        });
   }
 
   private boolean stopWaiting() {
@@ -341,12 +340,11 @@ final class LockAcquisition {
 
   private void renew() {
     keepAlive()
-        .onFailure(
-            failure -> {
-              if (Problems.codeOf(failure) == ErrorCode.LEASE_NOT_FOUND) {
-                giveUp(failure);
-              }
-            });
+        .onFailure(failure -> {
+          if (Problems.codeOf(failure) == ErrorCode.LEASE_NOT_FOUND) {
+            giveUp(failure);
+          }
+        });
   }
 
   /** Cleans up after a caller that disconnected or did not receive the response. */
@@ -437,11 +435,10 @@ final class LockAcquisition {
             },
             failure ->
                 log.debug("recording the time of a lock failed error={}", failure.getMessage()))
-        .recover(
-            failure ->
-                attempts > 1 && Problems.codeOf(failure) == ErrorCode.OUTCOME_UNKNOWN
-                    ? noteHolding(origin, attempts - 1)
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            attempts > 1 && Problems.codeOf(failure) == ErrorCode.OUTCOME_UNKNOWN
+                ? noteHolding(origin, attempts - 1)
+                : Future.failedFuture(failure));
   }
 
   private void finish() {

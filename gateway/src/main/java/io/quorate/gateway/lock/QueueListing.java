@@ -111,18 +111,17 @@ final class QueueListing {
     long left = Math.max(1, deadlineNanos - plane.nanoTime());
     return scanner
         .next(new Scanner.Budget(CHUNK_KEYS, PAGE_BYTES, deadlineNanos, left))
-        .compose(
-            chunk -> {
-              for (Entry row : chunk.rows()) {
-                QueueName name = QueueName.ofKey(kind, row.key()).orElse(null);
-                if (!isCurrent(name) && isFull()) {
-                  return Future.succeededFuture(
-                      new Page(items, name == null ? row.key() : name.prefix()));
-                }
-                add(name, row);
-              }
-              return chunk.more() ? chunk(scanner, rest) : ranges(rest);
-            });
+        .compose(chunk -> {
+          for (Entry row : chunk.rows()) {
+            QueueName name = QueueName.ofKey(kind, row.key()).orElse(null);
+            if (!isCurrent(name) && isFull()) {
+              return Future.succeededFuture(
+                  new Page(items, name == null ? row.key() : name.prefix()));
+            }
+            add(name, row);
+          }
+          return chunk.more() ? chunk(scanner, rest) : ranges(rest);
+        });
   }
 
   private boolean isCurrent(@Nullable QueueName name) {

@@ -37,12 +37,11 @@ record QueueReader(Dispatcher dispatcher) {
         () -> {
           Scanner scanner = Scanner.begin(dispatcher, tenantId, range, false);
           return rest(scanner, new ArrayList<>(), deadlineNanos)
-              .map(
-                  entries -> {
-                    // The keys share a hash tag, so they are in one shard and one group.
-                    long revision = scanner.revisions().values().iterator().next();
-                    return new Snapshot(revision, Queue.of(name, entries));
-                  })
+              .map(entries -> {
+                // The keys share a hash tag, so they are in one shard and one group.
+                long revision = scanner.revisions().values().iterator().next();
+                return new Snapshot(revision, Queue.of(name, entries));
+              })
               .recover(Problems.handling(ErrorCode.REVISION_COMPACTED, QueueReader::compacted));
         });
   }
@@ -58,16 +57,15 @@ record QueueReader(Dispatcher dispatcher) {
     long left = Math.max(1, deadlineNanos - dispatcher.timer().nanoTime());
     return scanner
         .next(new Scanner.Budget(Limits.MAX_SCAN_ROWS, BYTES, deadlineNanos, left))
-        .compose(
-            chunk -> {
-              chunk.rows().forEach(row -> rows.add(withNoteOnly(row)));
-              if (!chunk.more()) {
-                return Future.succeededFuture(rows);
-              } else if (rows.size() > 2 * MAX_PLACES) {
-                return Future.failedFuture(full());
-              }
-              return rest(scanner, rows, deadlineNanos);
-            });
+        .compose(chunk -> {
+          chunk.rows().forEach(row -> rows.add(withNoteOnly(row)));
+          if (!chunk.more()) {
+            return Future.succeededFuture(rows);
+          } else if (rows.size() > 2 * MAX_PLACES) {
+            return Future.failedFuture(full());
+          }
+          return rest(scanner, rows, deadlineNanos);
+        });
   }
 
   /** Drops a large value that a user has written, which would only take memory. */

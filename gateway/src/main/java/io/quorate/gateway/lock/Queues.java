@@ -162,13 +162,12 @@ public final class Queues {
             requestKey.only(),
             new KeyOperation.Delete(name.key(leaseId), Condition.ALWAYS),
             plane.deadline())
-        .map(
-            outcome -> {
-              if (Refusals.expect(Outcome.Deleted.class, outcome).count() == 0) {
-                throw HeldException.absent(name.kind(), leaseId);
-              }
-              return null;
-            });
+        .map(outcome -> {
+          if (Refusals.expect(Outcome.Deleted.class, outcome).count() == 0) {
+            throw HeldException.absent(name.kind(), leaseId);
+          }
+          return null;
+        });
   }
 
   /**
@@ -179,16 +178,15 @@ public final class Queues {
    */
   Future<Leadership> proclaim(RequestKey requestKey, QueueName name, long leaseId, byte[] value) {
     return read(requestKey.tenantId(), name)
-        .compose(
-            snapshot -> {
-              Standing standing = snapshot.queue().standing(leaseId);
-              if (standing instanceof Standing.Waits waits) {
-                throw new HeldException(name.kind(), waits.holder(), waits.ahead());
-              } else if (standing instanceof Standing.Holds holds) {
-                return rewrite(requestKey, name, holds.own(), value);
-              }
-              throw HeldException.absent(name.kind(), leaseId);
-            });
+        .compose(snapshot -> {
+          Standing standing = snapshot.queue().standing(leaseId);
+          if (standing instanceof Standing.Waits waits) {
+            throw new HeldException(name.kind(), waits.holder(), waits.ahead());
+          } else if (standing instanceof Standing.Holds holds) {
+            return rewrite(requestKey, name, holds.own(), value);
+          }
+          throw HeldException.absent(name.kind(), leaseId);
+        });
   }
 
   private Future<Leadership> rewrite(
@@ -200,16 +198,15 @@ public final class Queues {
     Txn txn = new Txn(List.of(isSameKey), List.of(put), List.of());
     return dispatcher()
         .transact(requestKey.only(), txn, plane.deadline())
-        .map(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Committed committed)) {
-                throw refusal(outcome, own.leaseId());
-              }
-              if (!committed.succeeded()) {
-                throw HeldException.absent(name.kind(), own.leaseId());
-              }
-              return new Leadership(own, committed.revision());
-            });
+        .map(outcome -> {
+          if (!(outcome instanceof Outcome.Committed committed)) {
+            throw refusal(outcome, own.leaseId());
+          }
+          if (!committed.succeeded()) {
+            throw HeldException.absent(name.kind(), own.leaseId());
+          }
+          return new Leadership(own, committed.revision());
+        });
   }
 
   /** A leader whose key was written at that revision. */
@@ -238,16 +235,15 @@ public final class Queues {
     Authorizer.requireRead(caller, name);
     int tenantId = caller.tenantId();
     return read(tenantId, name)
-        .compose(
-            snapshot -> {
-              int count = snapshot.queue().places().size();
-              Candidate first = snapshot.queue().holder();
-              if (first == null) {
-                return Future.succeededFuture(new Led(null, 0));
-              }
-              return withValue(tenantId, first, snapshot.revision())
-                  .map(leader -> new Led(leader, count));
-            });
+        .compose(snapshot -> {
+          int count = snapshot.queue().places().size();
+          Candidate first = snapshot.queue().holder();
+          if (first == null) {
+            return Future.succeededFuture(new Led(null, 0));
+          }
+          return withValue(tenantId, first, snapshot.revision())
+              .map(leader -> new Led(leader, count));
+        });
   }
 
   /** Reads the value that a queue entry had at a revision. */
@@ -263,15 +259,14 @@ public final class Queues {
     WatchedKeys watched = WatchedKeys.ofKey(tenantId, key, DELETIONS);
     int waitMs = LEAST_POLL_MS + dispatcher().timer().random(LEAST_POLL_MS);
     return Future.succeededFuture(dispatcher().routing())
-        .compose(
-            routing -> {
-              ShardLayout layout = watched.layout(routing.table());
-              GroupShards part = layout.groups().get(0);
-              return dispatcher()
-                  .awaitChanges(
-                      part.group(),
-                      watched.after(revision, part.shards(), layout.epoch(), POLL_BYTES, waitMs));
-            });
+        .compose(routing -> {
+          ShardLayout layout = watched.layout(routing.table());
+          GroupShards part = layout.groups().get(0);
+          return dispatcher()
+              .awaitChanges(
+                  part.group(),
+                  watched.after(revision, part.shards(), layout.epoch(), POLL_BYTES, waitMs));
+        });
   }
 
   /** Maps a group's rejection of a write under a lease to an error. */

@@ -221,12 +221,11 @@ public final class GatewayMetrics {
   private RouteMeters routeMeters(RouteClass route) {
     Counter[] counters =
         STATUS_CLASSES.stream()
-            .map(
-                status ->
-                    Counter.builder("quorate.gateway.requests")
-                        .description("Requests completed, by kind of route and class of status")
-                        .tags("route", label(route), "status", status)
-                        .register(registry))
+            .map(status ->
+                Counter.builder("quorate.gateway.requests")
+                    .description("Requests completed, by kind of route and class of status")
+                    .tags("route", label(route), "status", status)
+                    .register(registry))
             .toArray(Counter[]::new);
     Timer duration =
         Timer.builder("quorate.gateway.request.duration")

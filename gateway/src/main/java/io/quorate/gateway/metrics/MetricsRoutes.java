@@ -64,13 +64,12 @@ public final class MetricsRoutes implements RouteModule {
     history.scraped();
     vertx
         .executeBlocking(registry::scrape, false)
-        .onSuccess(
-            text ->
-                context
-                    .response()
-                    .putHeader(HttpHeaders.CONTENT_TYPE, TEXT)
-                    .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
-                    .end(text))
+        .onSuccess(text ->
+            context
+                .response()
+                .putHeader(HttpHeaders.CONTENT_TYPE, TEXT)
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
+                .end(text))
         .onFailure(context::fail);
   }
 }

@@ -53,15 +53,9 @@ public final class QueueWaits {
 
   private static ReportWaitsRequest report(Map<String, IntObjectHashMap<long[]>> groups) {
     ReportWaitsRequest.Builder report = ReportWaitsRequest.newBuilder();
-    groups.forEach(
-        (groupId, tenants) ->
-            tenants.forEach(
-                (tenantId, sum) ->
-                    report
-                        .addWaitsBuilder()
-                        .setGroupId(groupId)
-                        .setTenantId(tenantId)
-                        .setNanos(sum[0])));
+    groups.forEach((groupId, tenants) ->
+        tenants.forEach((tenantId, sum) ->
+            report.addWaitsBuilder().setGroupId(groupId).setTenantId(tenantId).setNanos(sum[0])));
     return report.build();
   }
 }

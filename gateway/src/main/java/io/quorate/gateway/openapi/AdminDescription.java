@@ -139,23 +139,22 @@ final class AdminDescription {
     boolean isRead = action.method().equals("GET");
     // Any request of a transfer reports its failure, also a read.
     boolean isTransfer = action.request().getEnclosingClass() == BackupFileRequests.class;
-    ERRORS.forEach(
-        (status, name) -> {
-          boolean isPossible =
-              switch (status) {
-                case 400 -> !isRead || isTransfer || names(action, Location.QUERY);
-                case 404 -> names(action, Location.PATH) || names(action, Location.QUERY);
-                case 412 -> names(action, Location.HEADER) && !isTransfer;
-                case 410, 414 ->
-                    !isRead && action.request().getEnclosingClass() == RevertRequests.class;
-                case 409, 413, 415, 422, 429 -> !isRead || isTransfer;
-                case 507 -> isTransfer;
-                default -> true;
-              };
-          if (isPossible) {
-            answers.put(status.toString(), ref("responses", name));
-          }
-        });
+    ERRORS.forEach((status, name) -> {
+      boolean isPossible =
+          switch (status) {
+            case 400 -> !isRead || isTransfer || names(action, Location.QUERY);
+            case 404 -> names(action, Location.PATH) || names(action, Location.QUERY);
+            case 412 -> names(action, Location.HEADER) && !isTransfer;
+            case 410, 414 ->
+                !isRead && action.request().getEnclosingClass() == RevertRequests.class;
+            case 409, 413, 415, 422, 429 -> !isRead || isTransfer;
+            case 507 -> isTransfer;
+            default -> true;
+          };
+      if (isPossible) {
+        answers.put(status.toString(), ref("responses", name));
+      }
+    });
     return answers;
   }
 

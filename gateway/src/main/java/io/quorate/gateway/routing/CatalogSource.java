@@ -37,13 +37,12 @@ public interface CatalogSource {
     return tenants()
         .find(name)
         .filter(tenant -> caller.isStaff() || tenant.getTenantId() == caller.tenantId())
-        .orElseThrow(
-            () ->
-                ErrorCode.NOT_FOUND.error(
-                    "there is no such tenant"
-                        + (name.equals(Principal.SYSTEM_TENANT)
-                            ? " for this user; to manage the cluster, sign in with --tenant system"
-                            : "")));
+        .orElseThrow(() ->
+            ErrorCode.NOT_FOUND.error(
+                "there is no such tenant"
+                    + (name.equals(Principal.SYSTEM_TENANT)
+                        ? " for this user; to manage the cluster, sign in with --tenant system"
+                        : "")));
   }
 
   /** Finds a tenant by its id, even if it is deleted. */

@@ -115,12 +115,11 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   }
 
   public void start() {
-    context.runOnContext(
-        ignored -> {
-          ageTimer =
-              AlignedTimer.setPeriodic(context.owner(), SourceRotation.CHECK_MS, id -> checkAge());
-          connect();
-        });
+    context.runOnContext(ignored -> {
+      ageTimer =
+          AlignedTimer.setPeriodic(context.owner(), SourceRotation.CHECK_MS, id -> checkAge());
+      connect();
+    });
   }
 
   /** Whether the catalog may lack changes that should have arrived by now. */
@@ -199,27 +198,25 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   @Override
   public void suspectStale() {
-    context.runOnContext(
-        ignored -> {
-          long now = System.nanoTime();
-          if (!closed && now - suspectedAtNanos >= SUSPICION_NANOS) {
-            suspectedAtNanos = now;
-            log.debug("catalog may be stale, connecting to another node");
-            connect();
-          }
-        });
+    context.runOnContext(ignored -> {
+      long now = System.nanoTime();
+      if (!closed && now - suspectedAtNanos >= SUSPICION_NANOS) {
+        suspectedAtNanos = now;
+        log.debug("catalog may be stale, connecting to another node");
+        connect();
+      }
+    });
   }
 
   /** Closes the stream; completes when no more of this watcher's code will run. */
   public Future<Void> close() {
     Promise<Void> done = Promise.promise();
-    context.runOnContext(
-        ignored -> {
-          closed = true;
-          context.owner().cancelTimer(ageTimer);
-          stop();
-          client.close().onComplete(done);
-        });
+    context.runOnContext(ignored -> {
+      closed = true;
+      context.owner().cancelTimer(ageTimer);
+      stop();
+      client.close().onComplete(done);
+    });
     return done.future();
   }
 

@@ -56,11 +56,10 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
 
   private static boolean keepsAll(VersionRules rules, RevertScope scope) {
     return RevertWorks.parts(scope).stream()
-        .allMatch(
-            part ->
-                part.getOneKey()
-                    ? rules.versionsOf(RevertWorks.start(part), 0) > 0
-                    : rules.keepsAll(RevertWorks.start(part)));
+        .allMatch(part ->
+            part.getOneKey()
+                ? rules.versionsOf(RevertWorks.start(part), 0) > 0
+                : rules.keepsAll(RevertWorks.start(part)));
   }
 
   private VersionRules rules(RevertScope scope, long sinceMs) {
@@ -78,14 +77,13 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
     KeptTarget target = target(scope, beforeMs);
     return current
         .next(budget)
-        .map(
-            first ->
-                scope.toBuilder()
-                    .putAllTarget(current.revisions())
-                    .putAllReplaced(current.revisions())
-                    .setAsOfMs(beforeMs - 1)
-                    .setKept(target)
-                    .build());
+        .map(first ->
+            scope.toBuilder()
+                .putAllTarget(current.revisions())
+                .putAllReplaced(current.revisions())
+                .setAsOfMs(beforeMs - 1)
+                .setKept(target)
+                .build());
   }
 
   KeptTarget target(RevertScope scope, long beforeMs) {
@@ -133,26 +131,25 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
     long deadlineNanos = dispatcher.timer().nanoTime() + timeoutNanos;
     return dispatcher
         .retryStale(deadlineNanos, () -> fetch(scope, start, deadlineNanos))
-        .compose(
-            rows -> {
-              byte[] next = null;
-              for (Entry row : rows) {
-                // A row without an effect ends what its group has compared.
-                if (row.value().length == 0 || items.size() == limit) {
-                  next = row.key();
-                  break;
-                }
-                items.add(new RevertedKey(row.key(), new String(row.value(), UTF_8)));
-              }
-              if (next != null
-                  && items.size() < limit
-                  && items.stream().mapToLong(item -> item.key().length).sum() < PAGE_BYTES
-                  && dispatcher.timer().nanoTime() - endNanos < 0) {
-                return fill(scope, next, limit, endNanos, items);
-              }
+        .compose(rows -> {
+          byte[] next = null;
+          for (Entry row : rows) {
+            // A row without an effect ends what its group has compared.
+            if (row.value().length == 0 || items.size() == limit) {
+              next = row.key();
+              break;
+            }
+            items.add(new RevertedKey(row.key(), new String(row.value(), UTF_8)));
+          }
+          if (next != null
+              && items.size() < limit
+              && items.stream().mapToLong(item -> item.key().length).sum() < PAGE_BYTES
+              && dispatcher.timer().nanoTime() - endNanos < 0) {
+            return fill(scope, next, limit, endNanos, items);
+          }
 
-              return Future.succeededFuture(pageOf(scope, items, next));
-            });
+          return Future.succeededFuture(pageOf(scope, items, next));
+        });
   }
 
   static RevertPreview pageOf(RevertScope scope, List<RevertedKey> items, byte @Nullable [] next) {
@@ -206,15 +203,11 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
       replies.add(dispatcher.scan(part.group(), read, false, deadlineNanos));
     }
     return Future.all(replies)
-        .map(
-            all ->
-                replies.stream()
-                    .flatMap(
-                        reply ->
-                            Refusals.expect(ReadResult.Page.class, reply.result())
-                                .entries()
-                                .stream())
-                    .sorted(Comparator.comparing(Entry::key, Arrays::compareUnsigned))
-                    .toList());
+        .map(all ->
+            replies.stream()
+                .flatMap(reply ->
+                    Refusals.expect(ReadResult.Page.class, reply.result()).entries().stream())
+                .sorted(Comparator.comparing(Entry::key, Arrays::compareUnsigned))
+                .toList());
   }
 }

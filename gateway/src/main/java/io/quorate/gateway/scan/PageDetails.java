@@ -106,29 +106,26 @@ final class PageDetails {
 
   private Future<Void> readValues(Scanner values) {
     return chunk(values, budget.rows())
-        .compose(
-            chunk -> {
-              for (Entry row : chunk.rows()) {
-                previews.put(
-                    ByteBuffer.wrap(row.key()),
-                    new Preview(row.value().length, start(row.value())));
-                readBytes += row.value().length;
-              }
-              return chunk.more() && readBytes < MAX_READ_BYTES && !isLate()
-                  ? readValues(values)
-                  : Future.succeededFuture();
-            });
+        .compose(chunk -> {
+          for (Entry row : chunk.rows()) {
+            previews.put(
+                ByteBuffer.wrap(row.key()), new Preview(row.value().length, start(row.value())));
+            readBytes += row.value().length;
+          }
+          return chunk.more() && readBytes < MAX_READ_BYTES && !isLate()
+              ? readValues(values)
+              : Future.succeededFuture();
+        });
   }
 
   private Future<?> count(byte[] folder) {
     return chunk(page.within(ScanRange.ofPrefix(folder, true, false)), countLimit + 1)
-        .onSuccess(
-            chunk -> {
-              int keys = chunk.rows().size();
-              counts.put(
-                  ByteBuffer.wrap(folder),
-                  new Count(Math.min(keys, countLimit), keys > countLimit || chunk.more()));
-            });
+        .onSuccess(chunk -> {
+          int keys = chunk.rows().size();
+          counts.put(
+              ByteBuffer.wrap(folder),
+              new Count(Math.min(keys, countLimit), keys > countLimit || chunk.more()));
+        });
   }
 
   private Future<Scanner.Chunk> chunk(Scanner scanner, int rows) {

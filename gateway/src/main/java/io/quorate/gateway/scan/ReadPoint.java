@@ -107,11 +107,10 @@ sealed interface ReadPoint {
       }
       return dispatcher
           .cut(tenantId, groups, deadlineNanos)
-          .map(
-              cut ->
-                  new Chosen(
-                      groupId -> cut.getGroupsOrThrow(groupId).getRevision(),
-                      Instant.ofEpochMilli(cut.getAtMs())));
+          .map(cut ->
+              new Chosen(
+                  groupId -> cut.getGroupsOrThrow(groupId).getRevision(),
+                  Instant.ofEpochMilli(cut.getAtMs())));
     }
   }
 
@@ -183,12 +182,11 @@ sealed interface ReadPoint {
       }
       // A group without a mark for that time returns an earlier time, at which all are then read.
       return revisionsAt(dispatcher, tenantId, groups, timeMs, deadlineNanos)
-          .compose(
-              first ->
-                  first.asOf() != null && first.asOf().toEpochMilli() < timeMs && groups.size() > 1
-                      ? revisionsAt(
-                          dispatcher, tenantId, groups, first.asOf().toEpochMilli(), deadlineNanos)
-                      : Future.succeededFuture(first));
+          .compose(first ->
+              first.asOf() != null && first.asOf().toEpochMilli() < timeMs && groups.size() > 1
+                  ? revisionsAt(
+                      dispatcher, tenantId, groups, first.asOf().toEpochMilli(), deadlineNanos)
+                  : Future.succeededFuture(first));
     }
 
     private Future<Chosen> revisionsAt(
@@ -198,11 +196,10 @@ sealed interface ReadPoint {
       long sentMs = wallClockMs.getAsLong();
       List<Future<ReadResult.PastRevision>> replies =
           groups.stream()
-              .map(
-                  group ->
-                      dispatcher
-                          .revisionAt(group, at, deadlineNanos)
-                          .map(result -> checked(group, result, sentMs)))
+              .map(group ->
+                  dispatcher
+                      .revisionAt(group, at, deadlineNanos)
+                      .map(result -> checked(group, result, sentMs)))
               .toList();
       return Future.all(replies).map(all -> chosen(groups, all.list()));
     }

@@ -96,24 +96,22 @@ public final class RevertScans {
    */
   private Future<RevertScope> resolveOrKept(RevertScope scope, ReadPoint point, long beforeMs) {
     return resolve(scope, point)
-        .map(
-            found ->
-                beforeMs != 0 && kept.hasRule(scope)
-                    ? found.toBuilder().setFallback(kept.target(scope, beforeMs)).build()
-                    : found)
-        .recover(
-            failure -> {
-              if (Problems.codeOf(failure) != ErrorCode.REVISION_COMPACTED) {
-                return Future.failedFuture(failure);
-              }
-              return beforeMs != 0 && kept.hasRule(scope)
-                  ? kept.resolve(scope, beforeMs, budget(1))
-                  : times.beyondHistory(
-                      scope,
-                      kept.hasRule(scope)
-                          ? "that position is no longer in the history, and kept versions need a time instead"
-                          : "that state is not in the history, and no version rule covers these keys");
-            });
+        .map(found ->
+            beforeMs != 0 && kept.hasRule(scope)
+                ? found.toBuilder().setFallback(kept.target(scope, beforeMs)).build()
+                : found)
+        .recover(failure -> {
+          if (Problems.codeOf(failure) != ErrorCode.REVISION_COMPACTED) {
+            return Future.failedFuture(failure);
+          }
+          return beforeMs != 0 && kept.hasRule(scope)
+              ? kept.resolve(scope, beforeMs, budget(1))
+              : times.beyondHistory(
+                  scope,
+                  kept.hasRule(scope)
+                      ? "that position is no longer in the history, and kept versions need a time instead"
+                      : "that state is not in the history, and no version rule covers these keys");
+        });
   }
 
   /**
@@ -125,11 +123,10 @@ public final class RevertScans {
       return Future.succeededFuture(scope);
     }
     return preview(scope, RevertWorks.start(RevertWorks.parts(scope).get(0)), Limits.MAX_SCAN_ROWS)
-        .compose(
-            page ->
-                KeptPreviews.obstacle(page)
-                    .map(reason -> times.beyondHistory(scope, reason))
-                    .orElseGet(() -> Future.succeededFuture(scope)));
+        .compose(page ->
+            KeptPreviews.obstacle(page)
+                .map(reason -> times.beyondHistory(scope, reason))
+                .orElseGet(() -> Future.succeededFuture(scope)));
   }
 
   /**
@@ -141,42 +138,36 @@ public final class RevertScans {
     }
     return times
         .firstChangeMs(scope)
-        .map(
-            ms ->
-                new RevertPreview(
-                    page.asOf(),
-                    page.position(),
-                    page.items(),
-                    page.nextStart(),
-                    Timestamps.orNull(ms),
-                    null,
-                    page.matchedPrefixes()));
+        .map(ms ->
+            new RevertPreview(
+                page.asOf(),
+                page.position(),
+                page.items(),
+                page.nextStart(),
+                Timestamps.orNull(ms),
+                null,
+                page.matchedPrefixes()));
   }
 
   private Future<RevertScope> resolve(RevertScope scope, ReadPoint point) {
     meters.requireMore(scope.getTenantId(), 1);
     ScanRange range = new ScanRange(RevertWorks.start(scope), RevertWorks.end(scope), true, false);
     return Future.succeededFuture()
-        .compose(
-            now -> {
-              Scanner earlier = Scanner.beginAt(dispatcher, scope.getTenantId(), range, point);
-              Scanner current = Scanner.begin(dispatcher, scope.getTenantId(), range, false);
-              // In this order, no revision of the earlier state is above that of the current one.
-              return earlier
-                  .probe(budget(1))
-                  .compose(probed -> current.next(budget(1)))
-                  .map(
-                      first ->
-                          scope.toBuilder()
-                              .putAllTarget(earlier.revisions())
-                              .putAllReplaced(current.revisions())
-                              .setAsOfMs(
-                                  earlier
-                                      .asOf()
-                                      .map(Instant::toEpochMilli)
-                                      .orElse(scope.getAsOfMs()))
-                              .build());
-            });
+        .compose(now -> {
+          Scanner earlier = Scanner.beginAt(dispatcher, scope.getTenantId(), range, point);
+          Scanner current = Scanner.begin(dispatcher, scope.getTenantId(), range, false);
+          // In this order, no revision of the earlier state is above that of the current one.
+          return earlier
+              .probe(budget(1))
+              .compose(probed -> current.next(budget(1)))
+              .map(first ->
+                  scope.toBuilder()
+                      .putAllTarget(earlier.revisions())
+                      .putAllReplaced(current.revisions())
+                      .setAsOfMs(
+                          earlier.asOf().map(Instant::toEpochMilli).orElse(scope.getAsOfMs()))
+                      .build());
+        });
   }
 
   /**
@@ -197,14 +188,13 @@ public final class RevertScans {
             .dropWhile(part -> !RevertWorks.contains(part, first))
             .toList();
     return previewPart(left.get(0), start, limit)
-        .map(
-            page ->
-                selectedPage(
-                    scope,
-                    page.items(),
-                    page.nextStart() == null && left.size() > 1
-                        ? RevertWorks.start(left.get(1))
-                        : page.nextStart()));
+        .map(page ->
+            selectedPage(
+                scope,
+                page.items(),
+                page.nextStart() == null && left.size() > 1
+                    ? RevertWorks.start(left.get(1))
+                    : page.nextStart()));
   }
 
   /** A page with those of some differences that the scope selects. */
@@ -251,11 +241,10 @@ public final class RevertScans {
           "too many previews are in progress at this gateway; retry later");
     }
     return Future.succeededFuture()
-        .compose(
-            now ->
-                scope.hasKept()
-                    ? kept.page(scope, start, limit, nanoTime() + PAGE_NANOS)
-                    : new PreviewPage(scope, range, limit).fill())
+        .compose(now ->
+            scope.hasKept()
+                ? kept.page(scope, start, limit, nanoTime() + PAGE_NANOS)
+                : new PreviewPage(scope, range, limit).fill())
         .andThen(ended -> share.release(PREVIEW_BYTES));
   }
 
@@ -300,11 +289,10 @@ public final class RevertScans {
       meters.more(tenantId, 1);
       return scanner
           .next(budget(CHUNK_ROWS))
-          .map(
-              chunk -> {
-                more = chunk.more();
-                return rows.addAll(chunk.rows());
-              });
+          .map(chunk -> {
+            more = chunk.more();
+            return rows.addAll(chunk.rows());
+          });
     }
 
     /** Removes the first row if it has this key. */

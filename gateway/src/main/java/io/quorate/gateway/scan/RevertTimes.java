@@ -31,26 +31,21 @@ record RevertTimes(Dispatcher dispatcher, long timeoutNanos) {
             scope.getTenantId(), layout.epoch(), ReadOperation.RevisionAt.EARLIEST, true);
     List<Future<Long>> times =
         layout.groups().stream()
-            .map(
-                part ->
-                    dispatcher
-                        .revisionAt(part.group(), read, deadlineNanos())
-                        .map(
-                            result ->
-                                Refusals.expect(ReadResult.PastRevision.class, result).reachedMs()))
+            .map(part ->
+                dispatcher
+                    .revisionAt(part.group(), read, deadlineNanos())
+                    .map(result ->
+                        Refusals.expect(ReadResult.PastRevision.class, result).reachedMs()))
             .toList();
     return Future.all(times)
-        .map(
-            all ->
-                "The history reaches back to " + Timestamps.of(Collections.max(all.<Long>list())))
-        .otherwise(
-            failure ->
-                "The start of the history is not known (" + Problems.codeOf(failure).code() + ")")
-        .compose(
-            earliest ->
-                Future.failedFuture(
-                    ErrorCode.REVISION_COMPACTED.error(
-                        "nothing was changed: %s. %s. %s".formatted(reason, earliest, REMEDIES))));
+        .map(all ->
+            "The history reaches back to " + Timestamps.of(Collections.max(all.<Long>list())))
+        .otherwise(failure ->
+            "The start of the history is not known (" + Problems.codeOf(failure).code() + ")")
+        .compose(earliest ->
+            Future.failedFuture(
+                ErrorCode.REVISION_COMPACTED.error(
+                    "nothing was changed: %s. %s. %s".formatted(reason, earliest, REMEDIES))));
   }
 
   /**
@@ -72,14 +67,13 @@ record RevertTimes(Dispatcher dispatcher, long timeoutNanos) {
     long deadlineNanos = deadlineNanos();
     List<Future<Long>> times =
         layout.groups().stream()
-            .map(
-                part ->
-                    firstChangeMs(
-                        scope,
-                        part,
-                        layout.epoch(),
-                        scope.getTargetOrThrow(part.groupId()),
-                        deadlineNanos))
+            .map(part ->
+                firstChangeMs(
+                    scope,
+                    part,
+                    layout.epoch(),
+                    scope.getTargetOrThrow(part.groupId()),
+                    deadlineNanos))
             .toList();
     return Future.all(times).map(all -> Collections.min(all.<Long>list()));
   }
@@ -103,19 +97,17 @@ record RevertTimes(Dispatcher dispatcher, long timeoutNanos) {
             0);
     return dispatcher
         .changes(part.group(), read, deadlineNanos)
-        .compose(
-            result -> {
-              if (!(result instanceof ReadResult.Changed page) || page.upTo() <= after) {
-                return Future.succeededFuture(0L);
-              }
-              if (page.changes().isEmpty()) {
-                return firstChangeMs(scope, part, epoch, page.upTo(), deadlineNanos);
-              }
-              Change first = page.changes().get(0);
-              Modification modified =
-                  first.put() == null ? first.deleted() : first.put().modified();
-              return Future.succeededFuture(modified == null ? 0L : modified.timeMs());
-            });
+        .compose(result -> {
+          if (!(result instanceof ReadResult.Changed page) || page.upTo() <= after) {
+            return Future.succeededFuture(0L);
+          }
+          if (page.changes().isEmpty()) {
+            return firstChangeMs(scope, part, epoch, page.upTo(), deadlineNanos);
+          }
+          Change first = page.changes().get(0);
+          Modification modified = first.put() == null ? first.deleted() : first.put().modified();
+          return Future.succeededFuture(modified == null ? 0L : modified.timeMs());
+        });
   }
 
   private ShardLayout layout(RevertScope scope) {

@@ -139,11 +139,10 @@ public final class ScanRoute {
               () ->
                   lines
                       .next()
-                      .map(
-                          piece -> {
-                            statePoint(exchange, scanner);
-                            return piece;
-                          }))
+                      .map(piece -> {
+                        statePoint(exchange, scanner);
+                        return piece;
+                      }))
           .send();
     } else {
       respond(page);
@@ -195,14 +194,11 @@ public final class ScanRoute {
       return;
     }
     Future.succeededFuture()
-        .compose(
-            now ->
-                page.hasDetails()
-                    // A move between the rows and their details makes both be read again.
-                    ? plane
-                        .dispatcher()
-                        .retryStale(page.deadlineNanos(), () -> read(page, reserved))
-                    : read(page, reserved))
+        .compose(now ->
+            page.hasDetails()
+                // A move between the rows and their details makes both be read again.
+                ? plane.dispatcher().retryStale(page.deadlineNanos(), () -> read(page, reserved))
+                : read(page, reserved))
         .onComplete(sent -> buffers.release(reserved))
         .onFailure(page.exchange()::fail);
   }
@@ -223,11 +219,10 @@ public final class ScanRoute {
       rows.onComplete(
           read -> plane.rateLimit().more(page.tenantId(), scanner.rounds() / ROUNDS_PER_REQUEST));
     }
-    return rows.compose(
-        read ->
-            page.hasDetails()
-                ? sendWithDetails(page, scanner, read, reserved)
-                : send(page, scanner, read, null));
+    return rows.compose(read ->
+        page.hasDetails()
+            ? sendWithDetails(page, scanner, read, reserved)
+            : send(page, scanner, read, null));
   }
 
   private Future<Void> sendWithDetails(Page page, Scanner scanner, ScanPage read, long reserved) {

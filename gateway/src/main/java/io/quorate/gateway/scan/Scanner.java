@@ -267,13 +267,12 @@ public final class Scanner {
   private Future<Chunk> firstChunk(Budget budget, long deadlineNanos, int starts) {
     boolean isOfPresent = token == null && (point == null || point instanceof ReadPoint.Snapshot);
     return start(budget, deadlineNanos)
-        .recover(
-            failure ->
-                isOfPresent
-                        && MergedScan.startsAgain(failure, starts)
-                        && deadlineNanos - dispatcher.timer().nanoTime() > 0
-                    ? firstChunk(budget, deadlineNanos, starts + 1)
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            isOfPresent
+                    && MergedScan.startsAgain(failure, starts)
+                    && deadlineNanos - dispatcher.timer().nanoTime() > 0
+                ? firstChunk(budget, deadlineNanos, starts + 1)
+                : Future.failedFuture(failure));
   }
 
   private Future<Chunk> start(Budget budget, long deadlineNanos) {

@@ -25,37 +25,33 @@ record WholePosition(Dispatcher dispatcher, int tenantId, ShardLayout layout, lo
   Future<ReadPoint.Chosen> before(ReadPoint.Chosen chosen) {
     List<Future<ReadResult.CommitPoint>> described =
         layout.groups().stream()
-            .map(
-                group ->
-                    read(
-                        group,
-                        layout.epoch(),
-                        layout.afterMoves(
-                            group.groupId(), chosen.revisionOf().applyAsLong(group.groupId())),
-                        0))
+            .map(group ->
+                read(
+                    group,
+                    layout.epoch(),
+                    layout.afterMoves(
+                        group.groupId(), chosen.revisionOf().applyAsLong(group.groupId())),
+                    0))
             .toList();
     return Future.all(described)
-        .compose(
-            all -> {
-              List<ReadResult.CommitPoint> points = all.list();
-              long newest =
-                  points.stream().mapToLong(ReadResult.CommitPoint::last).max().orElseThrow();
-              return ofLaterOwners(newest)
-                  .compose(
-                      later -> {
-                        long firstMissing =
-                            Stream.concat(points.stream(), later.stream())
-                                .mapToLong(ReadResult.CommitPoint::next)
-                                .filter(next -> next != 0)
-                                .min()
-                                .orElse(Long.MAX_VALUE);
-                        // The transactions that a move has copied can't be left out.
-                        return align(
-                            points,
-                            Math.max(layout.lastMovedCommit(), Math.min(newest, firstMissing - 1)),
-                            chosen.asOf());
-                      });
-            });
+        .compose(all -> {
+          List<ReadResult.CommitPoint> points = all.list();
+          long newest = points.stream().mapToLong(ReadResult.CommitPoint::last).max().orElseThrow();
+          return ofLaterOwners(newest)
+              .compose(later -> {
+                long firstMissing =
+                    Stream.concat(points.stream(), later.stream())
+                        .mapToLong(ReadResult.CommitPoint::next)
+                        .filter(next -> next != 0)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+                // The transactions that a move has copied can't be left out.
+                return align(
+                    points,
+                    Math.max(layout.lastMovedCommit(), Math.min(newest, firstMissing - 1)),
+                    chosen.asOf());
+              });
+        });
   }
 
   /**
@@ -69,14 +65,11 @@ record WholePosition(Dispatcher dispatcher, int tenantId, ShardLayout layout, lo
         before = before.next()) {
       Handover move = before.endedBy();
       before.next().groups().stream()
-          .filter(
-              group ->
-                  group.groupId().equals(move.getTarget())
-                      && !layout.groupIds().contains(move.getTarget()))
-          .forEach(
-              target ->
-                  points.add(
-                      read(target, ReadOperation.FORMER_OWNER, move.getTargetRevision(), 0)));
+          .filter(group ->
+              group.groupId().equals(move.getTarget())
+                  && !layout.groupIds().contains(move.getTarget()))
+          .forEach(target ->
+              points.add(read(target, ReadOperation.FORMER_OWNER, move.getTargetRevision(), 0)));
     }
     return Future.all(points).map(CompositeFuture::list);
   }
@@ -93,22 +86,21 @@ record WholePosition(Dispatcher dispatcher, int tenantId, ShardLayout layout, lo
               : read(layout.groups().get(i), layout.epoch(), point.revision(), upTo));
     }
     return Future.all(aligned)
-        .map(
-            all -> {
-              List<ReadResult.CommitPoint> whole = all.list();
-              List<String> groupIds = layout.groupIds();
-              long untilMs =
-                  whole.stream()
-                      .mapToLong(ReadResult.CommitPoint::untilMs)
-                      .filter(ms -> ms != 0)
-                      .min()
-                      .orElse(Long.MAX_VALUE);
-              return new ReadPoint.Chosen(
-                  groupId -> layout.clamp(groupId, whole.get(groupIds.indexOf(groupId)).revision()),
-                  asOf == null || asOf.toEpochMilli() <= untilMs
-                      ? asOf
-                      : Instant.ofEpochMilli(untilMs));
-            });
+        .map(all -> {
+          List<ReadResult.CommitPoint> whole = all.list();
+          List<String> groupIds = layout.groupIds();
+          long untilMs =
+              whole.stream()
+                  .mapToLong(ReadResult.CommitPoint::untilMs)
+                  .filter(ms -> ms != 0)
+                  .min()
+                  .orElse(Long.MAX_VALUE);
+          return new ReadPoint.Chosen(
+              groupId -> layout.clamp(groupId, whole.get(groupIds.indexOf(groupId)).revision()),
+              asOf == null || asOf.toEpochMilli() <= untilMs
+                  ? asOf
+                  : Instant.ofEpochMilli(untilMs));
+        });
   }
 
   private Future<ReadResult.CommitPoint> read(

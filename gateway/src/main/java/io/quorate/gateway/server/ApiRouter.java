@@ -41,13 +41,12 @@ public final class ApiRouter {
     router.route().handler(BoundedBody::read);
     router
         .route()
-        .handler(
-            context -> {
-              if (context.request().path().startsWith("/admin/")) {
-                admitAdmin.accept(context.request());
-              }
-              context.next();
-            });
+        .handler(context -> {
+          if (context.request().path().startsWith("/admin/")) {
+            admitAdmin.accept(context.request());
+          }
+          context.next();
+        });
     modules.forEach(module -> module.mount(router));
     for (Route route : router.getRoutes()) {
       if (route.methods() != null && route.methods().contains(HttpMethod.GET)) {

@@ -71,16 +71,15 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
    */
   HttpServerOptions secureWithClients(
       HttpServerOptions options, ClientCaKeys authorities, boolean servesAnonymous) {
-    edge.ifPresent(
-        credentials ->
-            credentials
-                .server(
-                    options,
-                    () ->
-                        (!servesAnonymous || credentials.isInCertificateBurst())
-                            && authorities.suitBoringSsl())
-                .setClientAuth(ClientAuth.REQUEST)
-                .setTrustOptions(TrustOptions.wrap(new AnyClientCertificate())));
+    edge.ifPresent(credentials ->
+        credentials
+            .server(
+                options,
+                () ->
+                    (!servesAnonymous || credentials.isInCertificateBurst())
+                        && authorities.suitBoringSsl())
+            .setClientAuth(ClientAuth.REQUEST)
+            .setTrustOptions(TrustOptions.wrap(new AnyClientCertificate())));
     return options;
   }
 

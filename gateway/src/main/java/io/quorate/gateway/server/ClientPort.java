@@ -74,11 +74,10 @@ final class ClientPort {
     return shared
         .guard()
         .listen(server, this::opened, api)
-        .onSuccess(
-            bound -> {
-              isListening = true;
-              shared.certificates().follow(bound, options);
-            });
+        .onSuccess(bound -> {
+          isListening = true;
+          shared.certificates().follow(bound, options);
+        });
   }
 
   /** The port that was bound. */
@@ -95,11 +94,10 @@ final class ClientPort {
     SendBufferLimit.bound(connection);
     connections.add(connection);
     admission.opened(connection);
-    connection.closeHandler(
-        closed -> {
-          connections.remove(connection);
-          admission.closed(connection);
-        });
+    connection.closeHandler(closed -> {
+      connections.remove(connection);
+      admission.closed(connection);
+    });
     api.opened(connection);
   }
 
@@ -123,10 +121,9 @@ final class ClientPort {
       if (connections.remove(connection)) {
         announcements.add(
             api.announceShutdown(connection)
-                .onSuccess(
-                    quiet ->
-                        connection.shutdown(
-                            Math.max(0, endNanos - timer.nanoTime()), TimeUnit.NANOSECONDS)));
+                .onSuccess(quiet ->
+                    connection.shutdown(
+                        Math.max(0, endNanos - timer.nanoTime()), TimeUnit.NANOSECONDS)));
       }
     }
     api.endStreams(leaving);

@@ -152,34 +152,27 @@ public final class Gateway {
     return new PortGuard(PortGuard.Bounds.OPERATORS)
         .listen(operatorServer, connection -> {}, operatorRouter())
         .recover(e -> PortGuard.notBound("gateway.metrics_listen", config.metricsListen(), e))
-        .onSuccess(
-            bound -> {
-              if (config.tls().metrics()) {
-                certificates.follow(bound, operatorOptions);
-              }
-            })
-        .compose(
-            ignored ->
-                config
-                    .etcd()
-                    .map(etcd -> requireFree(etcd.listen()))
-                    .orElse(Future.succeededFuture()))
-        .compose(
-            ignored ->
-                vertx.deployVerticle(
-                    this::edge, new DeploymentOptions().setInstances(config.limits().eventLoops())))
+        .onSuccess(bound -> {
+          if (config.tls().metrics()) {
+            certificates.follow(bound, operatorOptions);
+          }
+        })
+        .compose(ignored ->
+            config.etcd().map(etcd -> requireFree(etcd.listen())).orElse(Future.succeededFuture()))
+        .compose(ignored ->
+            vertx.deployVerticle(
+                this::edge, new DeploymentOptions().setInstances(config.limits().eventLoops())))
         .recover(e -> PortGuard.notBound("gateway.listen", config.listen(), e))
         .onSuccess(ignored -> shared.settings().listensOn(port()))
         .onSuccess(ignored -> catalog.removal().onSuccess(removed -> drainAsRemoved()))
-        .onSuccess(
-            ignored ->
-                log.info(
-                    "gateway of cluster {} serves on port {}, metrics on port {}; native transport:"
-                        + " {}",
-                    config.clusterName(),
-                    port(),
-                    metricsPort(),
-                    vertx.isNativeTransportEnabled()))
+        .onSuccess(ignored ->
+            log.info(
+                "gateway of cluster {} serves on port {}, metrics on port {}; native transport:"
+                    + " {}",
+                config.clusterName(),
+                port(),
+                metricsPort(),
+                vertx.isNativeTransportEnabled()))
         .mapEmpty();
   }
 
@@ -189,14 +182,13 @@ public final class Gateway {
    */
   private Future<Void> requireFree(HostPort address) {
     return vertx
-        .<Void>executeBlocking(
-            () -> {
-              try (Socket socket = new Socket()) {
-                socket.setReuseAddress(true);
-                socket.bind(new InetSocketAddress(address.host(), address.port()));
-              }
-              return null;
-            })
+        .<Void>executeBlocking(() -> {
+          try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(address.host(), address.port()));
+          }
+          return null;
+        })
         .recover(e -> PortGuard.notBound("etcd.listen", address, e));
   }
 

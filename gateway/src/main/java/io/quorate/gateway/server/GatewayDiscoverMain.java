@@ -43,12 +43,10 @@ public final class GatewayDiscoverMain {
       GrpcClient client, UpstreamOptions options, HostPort address) {
     return client
         .request(address.socketAddress(), Methods.NODE_STATUS.client())
-        .compose(
-            call -> {
-              options.identify(call.headers());
-              return call.send(StatusRequest.getDefaultInstance())
-                  .compose(GrpcClientResponse::last);
-            })
+        .compose(call -> {
+          options.identify(call.headers());
+          return call.send(StatusRequest.getDefaultInstance()).compose(GrpcClientResponse::last);
+        })
         .timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 }

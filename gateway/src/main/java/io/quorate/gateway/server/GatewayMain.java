@@ -93,16 +93,15 @@ public final class GatewayMain {
         .addShutdownHook(new Thread(() -> stop(gateway, vertx, live.get()), "shutdown"));
     gateway
         .start()
-        .onFailure(
-            failure -> {
-              if (failure instanceof ConfigException) {
-                log.error("the gateway can't start: {}", failure.getMessage());
-              } else {
-                log.error("the gateway can't start", failure);
-              }
-              // Exit on another thread: the shutdown hook waits for the event loops.
-              new Thread(() -> System.exit(FAILED), "exit").start();
-            });
+        .onFailure(failure -> {
+          if (failure instanceof ConfigException) {
+            log.error("the gateway can't start: {}", failure.getMessage());
+          } else {
+            log.error("the gateway can't start", failure);
+          }
+          // Exit on another thread: the shutdown hook waits for the event loops.
+          new Thread(() -> System.exit(FAILED), "exit").start();
+        });
   }
 
   private static void stop(Gateway gateway, Vertx vertx, GatewayConfig config) {

@@ -200,11 +200,10 @@ final class GatewayVerticle extends VerticleBase {
         };
     config
         .etcd()
-        .ifPresent(
-            wanted -> {
-              EtcdPort port = services.etcd(wanted, shared, parts, admission);
-              openEtcd = () -> listenEtcd(wanted, port, admission);
-            });
+        .ifPresent(wanted -> {
+          EtcdPort port = services.etcd(wanted, shared, parts, admission);
+          openEtcd = () -> listenEtcd(wanted, port, admission);
+        });
     checkCatalog(parts.client(), false);
     if (shared.traces().isOn()) {
       traceJobs(parts.client());
@@ -215,12 +214,11 @@ final class GatewayVerticle extends VerticleBase {
   private Future<?> closePorts(DataServices services) {
     int drainMs = GradualDrain.durationMs(shared.guard().connections(), shared.meters().gateways());
     return Future.join(ports.stream().map(port -> port.drain(drainMs)).toList())
-        .transform(
-            drained -> {
-              // The last progress of etcd's watches needs the hub.
-              stopEtcdStreams.get().onComplete(stopped -> services.close());
-              return Future.join(ports.stream().map(ClientPort::close).toList());
-            });
+        .transform(drained -> {
+          // The last progress of etcd's watches needs the hub.
+          stopEtcdStreams.get().onComplete(stopped -> services.close());
+          return Future.join(ports.stream().map(ClientPort::close).toList());
+        });
   }
 
   private void traceJobs(CatalogClient client) {
@@ -253,11 +251,10 @@ final class GatewayVerticle extends VerticleBase {
       etcdOpened =
           openEtcd
               .get()
-              .onFailure(
-                  failure ->
-                      log.error(
-                          "gateway stays unready until it is restarted error={}",
-                          failure.getMessage()));
+              .onFailure(failure ->
+                  log.error(
+                      "gateway stays unready until it is restarted error={}",
+                      failure.getMessage()));
     }
     return etcdOpened;
   }
@@ -288,18 +285,17 @@ final class GatewayVerticle extends VerticleBase {
         shared.catalog().loaded()
             ? etcdOpened().compose(open -> client.ping())
             : Future.failedFuture("no catalog yet");
-    reply.onComplete(
-        done -> {
-          shared.health().catalogReplies(done.succeeded());
-          if (done.succeeded() && !wasReached) {
-            shared.health().signInWorks();
-          }
-          boolean reached = wasReached || done.succeeded();
-          // Undeploying the verticle ends its timers, and so the checks.
-          vertx.setTimer(
-              reached ? AlignedTimer.delayMs(CATALOG_CHECK_MS) : CATALOG_RETRY_MS,
-              ignored -> checkCatalog(client, reached));
-        });
+    reply.onComplete(done -> {
+      shared.health().catalogReplies(done.succeeded());
+      if (done.succeeded() && !wasReached) {
+        shared.health().signInWorks();
+      }
+      boolean reached = wasReached || done.succeeded();
+      // Undeploying the verticle ends its timers, and so the checks.
+      vertx.setTimer(
+          reached ? AlignedTimer.delayMs(CATALOG_CHECK_MS) : CATALOG_RETRY_MS,
+          ignored -> checkCatalog(client, reached));
+    });
   }
 
   /** The port that was bound. */

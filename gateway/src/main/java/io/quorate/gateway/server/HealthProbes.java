@@ -111,9 +111,8 @@ final class HealthProbes {
       // Reports rejected replacement files; the certificates in use are unaffected.
       certificates
           .all()
-          .forEach(
-              (use, credentials) ->
-                  line(text, use + "_certificate", credentials.state().refusal() == null));
+          .forEach((use, credentials) ->
+              line(text, use + "_certificate", credentials.state().refusal() == null));
       if (showsAddresses && !certificateRefusal().isEmpty()) {
         text.append("[-] new TLS files failed: ").append(certificateRefusal()).append('\n');
       }

@@ -20,13 +20,12 @@ record SecretsReporter(GatewayConfig.Tls files, Certificates certificates, Maste
     certificates
         .upstream()
         .flatMap(tls -> SecretsWatch.ofProcess(() -> machine(tls), () -> loaded(tls)))
-        .map(
-            watch ->
-                new RepeatedTask(
-                    "reporting the loaded secrets",
-                    () ->
-                        watch.tick(
-                            catalog.loaded() ? Optional.of(catalog.current()) : Optional.empty())))
+        .map(watch ->
+            new RepeatedTask(
+                "reporting the loaded secrets",
+                () ->
+                    watch.tick(
+                        catalog.loaded() ? Optional.of(catalog.current()) : Optional.empty())))
         .ifPresent(task -> repeat(vertx, task));
   }
 

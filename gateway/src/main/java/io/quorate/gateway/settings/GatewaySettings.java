@@ -68,12 +68,11 @@ public final class GatewaySettings {
 
   /** Adds this gateway's identity and its finished reports to a request for the leader. */
   public ShareRequest.Builder addTo(ShareRequest.Builder request) {
-    reports.forEach(
-        (id, report) -> {
-          if (report.succeeded()) {
-            request.putSettingsReports(id, report.result());
-          }
-        });
+    reports.forEach((id, report) -> {
+      if (report.succeeded()) {
+        request.putSettingsReports(id, report.result());
+      }
+    });
     return request.setGatewayId(gatewayId).setGatewayName(name);
   }
 

@@ -81,10 +81,9 @@ public record Collector(
     OtlpHttpSpanExporterBuilder builder = OtlpHttpSpanExporter.builder().setEndpoint(endpoint);
     headers.forEach((name, value) -> builder.addHeader(name, value.reveal()));
     try {
-      ca.ifPresent(
-          file ->
-              builder.setSslContext(
-                  CaFile.sslContext(file), (X509TrustManager) CaFile.trustManager(file)));
+      ca.ifPresent(file ->
+          builder.setSslContext(
+              CaFile.sslContext(file), (X509TrustManager) CaFile.trustManager(file)));
     } catch (TlsFileException e) {
       throw ConfigException.unavailable("tracing.ca: " + e.getMessage(), e);
     }

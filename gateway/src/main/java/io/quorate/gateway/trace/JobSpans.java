@@ -81,19 +81,16 @@ public final class JobSpans {
         .apply(started.getJobId())
         // After a recovery, another job can have the id.
         .map(found -> found.filter(job -> job.getActor().equals(started.getActor())))
-        .andThen(
-            read -> {
-              if (read.succeeded() && read.result().isPresent()) {
-                reads.remove(started);
-                export(read.result().get());
-              } else if (reads.merge(started, 1, Integer::sum) >= MAX_READS) {
-                reads.remove(started);
-                log.warn(
-                    "job record not found, dropping spans job={}",
-                    started.getJobId(),
-                    read.cause());
-              }
-            });
+        .andThen(read -> {
+          if (read.succeeded() && read.result().isPresent()) {
+            reads.remove(started);
+            export(read.result().get());
+          } else if (reads.merge(started, 1, Integer::sum) >= MAX_READS) {
+            reads.remove(started);
+            log.warn(
+                "job record not found, dropping spans job={}", started.getJobId(), read.cause());
+          }
+        });
   }
 
   /** Leaves out the job's target, description and error text, which can name tenants. */

@@ -30,20 +30,19 @@ public final class SlowLog {
     if (slowNanos == 0 || nanos < slowNanos) {
       return;
     }
-    lines.write(
-        skipped ->
-            log.warn(
-                "slow batch kind={} group={} node={} operations={} ms={} earlier_ms={} gateway_queue_ms={}{}"
-                    + " skipped={}",
-                GatewayMetrics.label(batch.kind()),
-                batch.groupId(),
-                batch.nodeId(),
-                batch.operations(),
-                nanos / 1_000_000,
-                (batch.queuedNanos() - batch.sinceNanos()) / 1_000_000,
-                (batch.sentNanos() - batch.queuedNanos()) / 1_000_000,
-                afterwards(batch),
-                skipped));
+    lines.write(skipped ->
+        log.warn(
+            "slow batch kind={} group={} node={} operations={} ms={} earlier_ms={} gateway_queue_ms={}{}"
+                + " skipped={}",
+            GatewayMetrics.label(batch.kind()),
+            batch.groupId(),
+            batch.nodeId(),
+            batch.operations(),
+            nanos / 1_000_000,
+            (batch.queuedNanos() - batch.sinceNanos()) / 1_000_000,
+            (batch.sentNanos() - batch.queuedNanos()) / 1_000_000,
+            afterwards(batch),
+            skipped));
   }
 
   private static String afterwards(BatchTiming batch) {

@@ -129,11 +129,10 @@ final class UiFiles {
 
   private static String digest(Map<String, byte[]> contents) {
     MessageDigest sha256 = Sha256.digest();
-    contents.forEach(
-        (name, content) -> {
-          sha256.update((name + "\n" + content.length + "\n").getBytes(StandardCharsets.UTF_8));
-          sha256.update(content);
-        });
+    contents.forEach((name, content) -> {
+      sha256.update((name + "\n" + content.length + "\n").getBytes(StandardCharsets.UTF_8));
+      sha256.update(content);
+    });
     return HexFormat.of().formatHex(sha256.digest(), 0, VERSION_BYTES);
   }
 }

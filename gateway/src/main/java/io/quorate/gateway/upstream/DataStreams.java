@@ -104,12 +104,11 @@ public final class DataStreams implements NodeClient {
         stream == null
             ? unary.call(nodeId, methodOf(kind), frame, timeoutMs)
             : stream.call(kind, frame, System.nanoTime() + timeoutMs * 1_000_000);
-    return answer.onSuccess(
-        bytes -> {
-          if (bytes.length() > LARGE_ANSWER_BYTES && kind != DataFrame.WATCH) {
-            target.spare(kind, CALLS_AFTER_LARGE);
-          }
-        });
+    return answer.onSuccess(bytes -> {
+      if (bytes.length() > LARGE_ANSWER_BYTES && kind != DataFrame.WATCH) {
+        target.spare(kind, CALLS_AFTER_LARGE);
+      }
+    });
   }
 
   private static @Nullable DataFrame kindOf(Method<?, ?> method) {
@@ -130,14 +129,13 @@ public final class DataStreams implements NodeClient {
     long now = System.nanoTime();
     nodes
         .entrySet()
-        .removeIf(
-            node -> {
-              boolean isGone = directory.addressOf(node.getKey()) == null;
-              if (isGone) {
-                node.getValue().close("the node is not in the catalog any more");
-              }
-              return isGone;
-            });
+        .removeIf(node -> {
+          boolean isGone = directory.addressOf(node.getKey()) == null;
+          if (isGone) {
+            node.getValue().close("the node is not in the catalog any more");
+          }
+          return isGone;
+        });
     List.copyOf(nodes.values()).forEach(node -> node.sweep(now));
   }
 

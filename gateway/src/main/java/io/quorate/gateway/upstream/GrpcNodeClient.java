@@ -57,20 +57,16 @@ public final class GrpcNodeClient implements NodeClient {
     return opening
         .timeout(openMs, TimeUnit.MILLISECONDS)
         .onFailure(late -> opening.onSuccess(UnaryCall::abandon))
-        .transform(
-            stream -> {
-              if (stream.failed()) {
-                return Future.failedFuture(
-                    ErrorCode.UNAVAILABLE.error(
-                        "this gateway can't reach node "
-                            + nodeId
-                            + ": "
-                            + stream.cause().getMessage(),
-                        stream.cause()));
-              }
-              options.identify(stream.result().headers());
-              return new UnaryCall<>(nodeId, method).send(stream.result(), request, deadlineNanos);
-            });
+        .transform(stream -> {
+          if (stream.failed()) {
+            return Future.failedFuture(
+                ErrorCode.UNAVAILABLE.error(
+                    "this gateway can't reach node " + nodeId + ": " + stream.cause().getMessage(),
+                    stream.cause()));
+          }
+          options.identify(stream.result().headers());
+          return new UnaryCall<>(nodeId, method).send(stream.result(), request, deadlineNanos);
+        });
   }
 
   @Override

@@ -80,14 +80,13 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     Promise<Buffer> whole = Promise.promise();
     Buffer[] answer = {Buffer.buffer()};
     response.exceptionHandler(whole::tryFail);
-    response.handler(
-        chunk -> {
-          answer[0] = answer[0].length() == 0 ? begun(chunk) : answer[0].appendBuffer(chunk);
-          if (answer[0].length() > MAX_ANSWER_BYTES) {
-            whole.tryFail(unknown("sent a response that exceeds the size limit", null));
-            response.request().reset(CANCEL);
-          }
-        });
+    response.handler(chunk -> {
+      answer[0] = answer[0].length() == 0 ? begun(chunk) : answer[0].appendBuffer(chunk);
+      if (answer[0].length() > MAX_ANSWER_BYTES) {
+        whole.tryFail(unknown("sent a response that exceeds the size limit", null));
+        response.request().reset(CANCEL);
+      }
+    });
     response.endHandler(ignored -> whole.tryComplete(answer[0]));
     return whole.future().map(body -> decoded(response, body));
   }

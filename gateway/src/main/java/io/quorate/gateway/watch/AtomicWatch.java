@@ -130,12 +130,11 @@ final class AtomicWatch implements WatchSink {
       reads.add(
           hub.history()
               .changes(keys, cursor, part)
-              .map(
-                  page -> {
-                    hub.budget().of(keys.tenantId()).sending(page.bytes(), released.future());
-                    merge.add(part, page);
-                    return page;
-                  }));
+              .map(page -> {
+                hub.budget().of(keys.tenantId()).sending(page.bytes(), released.future());
+                merge.add(part, page);
+                return page;
+              }));
     }
     return Future.join(reads).andThen(all -> released.complete());
   }

@@ -140,11 +140,10 @@ final class HistoryReads {
               return dispatcher.changes(
                   route.group(), keys.fromNow(route.shards(), epoch), deadlineNanos);
             })
-        .onComplete(
-            ended -> {
-              unsent.remove(source, read.future());
-              read.handle(ended);
-            });
+        .onComplete(ended -> {
+          unsent.remove(source, read.future());
+          read.handle(ended);
+        });
     return read.future();
   }
 
@@ -153,14 +152,13 @@ final class HistoryReads {
    */
   Future<ReadResult.Changed> changes(WatchedKeys keys, WatchCursor cursor, int part) {
     return read(keys, cursor, part)
-        .map(
-            response -> {
-              ReadResult result = cursor.within(part, response.result());
-              if (result instanceof ReadResult.Changed changed) {
-                return changed;
-              }
-              throw WatchErrors.of(cursor.at().group(part), result);
-            });
+        .map(response -> {
+          ReadResult result = cursor.within(part, response.result());
+          if (result instanceof ReadResult.Changed changed) {
+            return changed;
+          }
+          throw WatchErrors.of(cursor.at().group(part), result);
+        });
   }
 
   /**
@@ -175,12 +173,11 @@ final class HistoryReads {
     Promise<Void> due = Promise.promise();
     Future<Map<String, Long>> read =
         due.future()
-            .compose(
-                now ->
-                    slots.run(
-                        keys.tenantId(),
-                        keys.layout(dispatcher.routing().table()).groupIds().get(0),
-                        () -> scanOneRow(keys)));
+            .compose(now ->
+                slots.run(
+                    keys.tenantId(),
+                    keys.layout(dispatcher.routing().table()).groupIds().get(0),
+                    () -> scanOneRow(keys)));
     unsentScans.put(keys, read);
     read.onComplete(ended -> unsentScans.remove(keys, read));
     dispatcher.timer().soon(due::complete);
@@ -231,11 +228,10 @@ final class HistoryReads {
                     // The read keeps its slot meanwhile, which bounds the pages that wait.
                     .compose(result -> inTurn(source, waiters, result).map(result)))
         .map(result -> new Response(after, result))
-        .onComplete(
-            read -> {
-              remove(source, after);
-              complete(source, waiters, read);
-            });
+        .onComplete(read -> {
+          remove(source, after);
+          complete(source, waiters, read);
+        });
   }
 
   private void remove(Source source, long after) {

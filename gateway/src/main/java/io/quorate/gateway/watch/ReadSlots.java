@@ -47,15 +47,14 @@ final class ReadSlots {
     }
     long sinceNanos = timer.nanoTime();
     return slot.future()
-        .compose(
-            free ->
-                timer.nanoTime() - sinceNanos < maxWaitNanos
-                    ? read.get()
-                    : Future.failedFuture(
-                        ErrorCode.OVERLOADED.error(
-                            "too many watches are reading the history of group "
-                                + groupId
-                                + "; retry later")))
+        .compose(free ->
+            timer.nanoTime() - sinceNanos < maxWaitNanos
+                ? read.get()
+                : Future.failedFuture(
+                    ErrorCode.OVERLOADED.error(
+                        "too many watches are reading the history of group "
+                            + groupId
+                            + "; retry later")))
         .andThen(ended -> release(key, reads));
   }
 

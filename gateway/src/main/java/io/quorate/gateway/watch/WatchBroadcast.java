@@ -268,12 +268,11 @@ final class WatchBroadcast {
     }
     awaitsTurn = true;
     loop.turn(keys.tenantId(), batch.work())
-        .onSuccess(
-            turn -> {
-              awaitsTurn = false;
-              room.release(bytes);
-              notifyFirst();
-            });
+        .onSuccess(turn -> {
+          awaitsTurn = false;
+          room.release(bytes);
+          notifyFirst();
+        });
   }
 
   private void notifyFirst() {

@@ -118,24 +118,22 @@ public final class WatchHub {
     return new WatchOpening(keys, dispatcher, history, timeoutNanos)
         .open(start)
         .onFailure(failure -> limit.release(keys.tenantId()))
-        .map(
-            opened -> {
-              Watcher watcher = new Watcher(this, keys, opened.cursor(), access, sink, dispatcher);
-              watchers.add(watcher);
-              watcher.start(opened.first());
-              return watcher;
-            });
+        .map(opened -> {
+          Watcher watcher = new Watcher(this, keys, opened.cursor(), access, sink, dispatcher);
+          watchers.add(watcher);
+          watcher.start(opened.first());
+          return watcher;
+        });
   }
 
   /** Returns some of the watched ranges, each with a position that advances when a key changes. */
   public Map<WatchedKeys, Positions> lastChanges(Predicate<WatchedKeys> isWanted) {
     Map<WatchedKeys, Positions> changes = new HashMap<>();
-    broadcasts.forEach(
-        (keys, broadcast) -> {
-          if (isWanted.test(keys)) {
-            changes.put(keys, broadcast.changedAt());
-          }
-        });
+    broadcasts.forEach((keys, broadcast) -> {
+      if (isWanted.test(keys)) {
+        changes.put(keys, broadcast.changedAt());
+      }
+    });
     return changes;
   }
 

@@ -59,14 +59,12 @@ record WatchOpening(
     Positions at = Positions.before(from.revision(), layout.groupIds());
     return history
         .read(keys, new WatchCursor(layout, at), 0)
-        .compose(
-            response ->
-                response.result() instanceof ReadResult.Compacted compacted
-                        && compacted.compactRevision() == adoptedAt
-                    ? from(atFormerOwner(layout, from))
-                    : Future.succeededFuture(
-                        checked(
-                            new WatchCursor(layout, at.with(0, adoptedAt)), List.of(response))));
+        .compose(response ->
+            response.result() instanceof ReadResult.Compacted compacted
+                    && compacted.compactRevision() == adoptedAt
+                ? from(atFormerOwner(layout, from))
+                : Future.succeededFuture(
+                    checked(new WatchCursor(layout, at.with(0, adoptedAt)), List.of(response))));
   }
 
   private static WatchCursor atFormerOwner(ShardLayout layout, WatchStart.FromRevision from) {
@@ -92,18 +90,17 @@ record WatchOpening(
             layout.groups().stream()
                 .map(route -> history.now(keys, route, layout.epoch(), deadline()))
                 .toList())
-        .map(
-            all -> {
-              List<ReadResult> results = all.list();
-              Positions at =
-                  new Positions(
-                      layout.groupIds(), results.stream().mapToLong(WatchOpening::upTo).toArray());
-              return checked(
-                  new WatchCursor(layout, at),
-                  results.stream()
-                      .map(result -> new HistoryReads.Response(upTo(result), result))
-                      .toList());
-            });
+        .map(all -> {
+          List<ReadResult> results = all.list();
+          Positions at =
+              new Positions(
+                  layout.groupIds(), results.stream().mapToLong(WatchOpening::upTo).toArray());
+          return checked(
+              new WatchCursor(layout, at),
+              results.stream()
+                  .map(result -> new HistoryReads.Response(upTo(result), result))
+                  .toList());
+        });
   }
 
   private static long upTo(ReadResult result) {

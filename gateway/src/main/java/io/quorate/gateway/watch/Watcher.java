@@ -110,11 +110,10 @@ final class Watcher implements OpenWatch {
 
   /** Leaves a broadcast whose shards have moved, or whose position was compacted. */
   void continueAlone() {
-    guard(
-        () -> {
-          leaveBatch();
-          relocate();
-        });
+    guard(() -> {
+      leaveBatch();
+      relocate();
+    });
   }
 
   /** Whether it is open and not part of a broadcast. */

@@ -529,7 +529,8 @@ final class AdminRoutesTest {
             {"backup_id":"b","kind":"new_tenant","source":"default","target":"acme",\
             "created_at":"2026-12-31T00:00:00Z","keys":1,"size_bytes":9,"replaced_keys":0,\
             "estimated_seconds":1,"at":"latest","prefix":null,"replaced_keys_upper_bound":false,\
-            "warning":null,"comparison":null,"obstacle":null,"tenants":[]}""");
+            "warning":null,"comparison":null,"obstacle":null,"tenants":[]}\
+            """);
     nodes.differences = RestoreDifferences.newBuilder().setCurrentKeys(1).build();
     assertThat(restorePlan("viewer", "target", "default", null))
         .contains("\"replaced_keys\":3,", "upper_bound\":false");
@@ -821,13 +822,12 @@ final class AdminRoutesTest {
             nodes.changes.stream()
                 .flatMap(change -> change.getRecordEvents().getEventsList().stream()))
         .singleElement()
-        .satisfies(
-            line -> {
-              assertThat(line.getAction()).isEqualTo("kv.revert");
-              assertThat(line.getTarget()).isEqualTo("prefix/a%20b");
-              assertThat(line.getTenant()).isEqualTo("t");
-              assertThat(line.getDetailsList()).contains(KeyEvents.detail("deleted", 2));
-            });
+        .satisfies(line -> {
+          assertThat(line.getAction()).isEqualTo("kv.revert");
+          assertThat(line.getTarget()).isEqualTo("prefix/a%20b");
+          assertThat(line.getTenant()).isEqualTo("t");
+          assertThat(line.getDetailsList()).contains(KeyEvents.detail("deleted", 2));
+        });
   }
 
   @Test

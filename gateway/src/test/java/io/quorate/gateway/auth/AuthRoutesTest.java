@@ -224,11 +224,10 @@ final class AuthRoutesTest {
     assertThat(answers)
         .filteredOn(CompletableFuture::isDone)
         .extracting(CompletableFuture::join)
-        .allSatisfy(
-            rejected -> {
-              assertThat(rejected.statusCode()).isEqualTo(429);
-              assertThat(rejected.headers().firstValue("Retry-After")).isPresent();
-            });
+        .allSatisfy(rejected -> {
+          assertThat(rejected.statusCode()).isEqualTo(429);
+          assertThat(rejected.headers().firstValue("Retry-After")).isPresent();
+        });
     directory.release();
     long served = answers.stream().filter(answer -> answer.join().statusCode() == 200).count();
 

@@ -83,13 +83,12 @@ final class BearerTokenTest {
   @TestFactory
   Stream<DynamicTest> otherSpellingsOfTheSchemeAreFine() {
     return Stream.of("bearer ", "BEARER ", "Bearer  ")
-        .map(
-            scheme ->
-                DynamicTest.dynamicTest(
-                    "'" + scheme + "'",
-                    () ->
-                        assertThat(authenticator.authenticate(scheme + good()).subject())
-                            .isEqualTo("ada")));
+        .map(scheme ->
+            DynamicTest.dynamicTest(
+                "'" + scheme + "'",
+                () ->
+                    assertThat(authenticator.authenticate(scheme + good()).subject())
+                        .isEqualTo("ada")));
   }
 
   @TestFactory
@@ -97,14 +96,13 @@ final class BearerTokenTest {
     Map<String, String> table = badHeaders();
     assertThat(table).hasSizeGreaterThanOrEqualTo(40);
     return table.entrySet().stream()
-        .map(
-            row ->
-                DynamicTest.dynamicTest(
-                    row.getKey(),
-                    () -> {
-                      assertRefused(row.getValue());
-                      assertRefused(row.getValue()); // nor does the cache let it in
-                    }));
+        .map(row ->
+            DynamicTest.dynamicTest(
+                row.getKey(),
+                () -> {
+                  assertRefused(row.getValue());
+                  assertRefused(row.getValue()); // nor does the cache let it in
+                }));
   }
 
   @Test

@@ -34,12 +34,11 @@ final class CachedCredentialTest {
     }
 
     Future<?> refresh() {
-      return read(
-          () -> {
-            reads++;
-            catalogsRole = Promise.promise();
-            return catalogsRole.future().onSuccess(this::update);
-          });
+      return read(() -> {
+        reads++;
+        catalogsRole = Promise.promise();
+        return catalogsRole.future().onSuccess(this::update);
+      });
     }
 
     @Override

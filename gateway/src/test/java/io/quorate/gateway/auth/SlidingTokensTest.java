@@ -96,9 +96,8 @@ class SlidingTokensTest {
         };
     return Future.succeededFuture()
         .compose(now -> tokens.identify(token, "192.0.2.1", plain))
-        .compose(
-            caller ->
-                caller.refresh().map(recent -> String.join(",", caller.current().roleNames())))
+        .compose(caller ->
+            caller.refresh().map(recent -> String.join(",", caller.current().roleNames())))
         .otherwise(failure -> Problems.codeOf(failure).name())
         .result();
   }

@@ -39,12 +39,11 @@ final class TokenFormsTest {
   private static final String REFRESH = "grant_type=refresh_token&refresh_token=x";
   private static final List<HttpClient> CLIENTS =
       Stream.of(HttpVersion.HTTP_1_1, HttpVersion.HTTP_2)
-          .<HttpClient>map(
-              version ->
-                  VERTX.createHttpClient(
-                      new HttpClientOptions()
-                          .setProtocolVersion(version)
-                          .setHttp2ClearTextUpgrade(false)))
+          .<HttpClient>map(version ->
+              VERTX.createHttpClient(
+                  new HttpClientOptions()
+                      .setProtocolVersion(version)
+                      .setHttp2ClearTextUpgrade(false)))
           .toList();
   private static PasswordVerifier passwords;
   private static int port;
@@ -111,11 +110,10 @@ final class TokenFormsTest {
   void aRejectedFormGets400WithItsCause(String name, String form, String error) {
     assertThat(post("/v1/auth/token", FORM + "; charset=UTF-8", form, ""))
         .as(name)
-        .allSatisfy(
-            response -> {
-              assertThat(response.status()).isEqualTo(400);
-              assertThat(response.problem().getString("error")).isEqualTo(error);
-            });
+        .allSatisfy(response -> {
+          assertThat(response.status()).isEqualTo(400);
+          assertThat(response.problem().getString("error")).isEqualTo(error);
+        });
   }
 
   @ParameterizedTest
@@ -131,12 +129,11 @@ final class TokenFormsTest {
   void aWrongBasicPasswordGetsABasicChallenge() {
     String basic = "Basic " + Base64.getEncoder().encodeToString("app:wrong".getBytes(UTF_8));
     assertThat(post("/v1/auth/token", FORM, "grant_type=client_credentials", basic))
-        .allSatisfy(
-            response -> {
-              assertThat(response.status()).isEqualTo(401);
-              assertThat(response.challenge()).isEqualTo("Basic realm=\"quorate\"");
-              assertThat(response.problem().getString("error")).isEqualTo("invalid_client");
-            });
+        .allSatisfy(response -> {
+          assertThat(response.status()).isEqualTo(401);
+          assertThat(response.challenge()).isEqualTo("Basic realm=\"quorate\"");
+          assertThat(response.problem().getString("error")).isEqualTo("invalid_client");
+        });
   }
 
   @ParameterizedTest
@@ -158,26 +155,22 @@ final class TokenFormsTest {
   /** Returns the responses over HTTP/1.1 and HTTP/2. The body's length is not announced. */
   private static List<Response> post(String path, String type, String body, String authorization) {
     return CLIENTS.stream()
-        .map(
-            client ->
-                client
-                    .request(HttpMethod.POST, port, "127.0.0.1", path)
-                    .compose(
-                        request ->
-                            request
-                                .setChunked(true)
-                                .putHeader("Content-Type", type)
-                                .putHeader("Authorization", authorization)
-                                .send(body)
-                                .compose(
-                                    head ->
-                                        head.body()
-                                            .map(
-                                                bytes ->
-                                                    new Response(
-                                                        head.statusCode(),
-                                                        head.getHeader("WWW-Authenticate"),
-                                                        bytes.toJsonObject())))))
+        .map(client ->
+            client
+                .request(HttpMethod.POST, port, "127.0.0.1", path)
+                .compose(request ->
+                    request
+                        .setChunked(true)
+                        .putHeader("Content-Type", type)
+                        .putHeader("Authorization", authorization)
+                        .send(body)
+                        .compose(head ->
+                            head.body()
+                                .map(bytes ->
+                                    new Response(
+                                        head.statusCode(),
+                                        head.getHeader("WWW-Authenticate"),
+                                        bytes.toJsonObject())))))
         .map(TokenFormsTest::await)
         .toList();
   }

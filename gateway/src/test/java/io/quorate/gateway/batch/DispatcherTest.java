@@ -317,11 +317,10 @@ final class DispatcherTest {
       routing.table = table("g" + i, i);
       int group = i + 2;
       put("late" + i)
-          .onComplete(
-              ended -> {
-                routing.table = table("g" + group, group);
-                next.add(put("next" + group));
-              });
+          .onComplete(ended -> {
+            routing.table = table("g" + group, group);
+            next.add(put("next" + group));
+          });
       loop.run();
     }
     loop.advance(1_100);
@@ -941,9 +940,8 @@ final class DispatcherTest {
 
   private static Stream<Operation.Put> puts(FakeNodes.Call call) {
     return call.writes().stream()
-        .map(
-            write ->
-                write instanceof Operation.Idempotent idempotent ? idempotent.operation() : write)
+        .map(write ->
+            write instanceof Operation.Idempotent idempotent ? idempotent.operation() : write)
         .map(Operation.Put.class::cast);
   }
 

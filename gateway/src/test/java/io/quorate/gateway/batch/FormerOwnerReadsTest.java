@@ -34,9 +34,8 @@ final class FormerOwnerReadsTest {
 
   private static ReadResult history(
       ReadResult ofOwner, ReadResult atHandover, ReadResult ofFormer) {
-    return new FormerOwnerReads(
-            (group, read) ->
-                Future.succeededFuture(group.groupId().equals("g1") ? ofFormer : atHandover))
+    return new FormerOwnerReads((group, read) ->
+        Future.succeededFuture(group.groupId().equals("g1") ? ofFormer : atHandover))
         .complete(
             new MovedRoutes().move(0, 1, "g1", "g2", 200).tenant().layout(0),
             2,

@@ -171,11 +171,9 @@ final class BulkRouteTest {
       assertThat(advice(limited).text())
           .isEqualTo("{\"available\":false,\"shards\":8,\"records\":50,\"bytes\":900000}");
       upgrade(limited);
-      Eventually.until(
-          () ->
-              RawHttp.once(limited.port(), "POST", "/v1/bulk", EdgeFixture.OWNER, body, TYPE)
-                      .status()
-                  == 200);
+      Eventually.until(() ->
+          RawHttp.once(limited.port(), "POST", "/v1/bulk", EdgeFixture.OWNER, body, TYPE).status()
+              == 200);
       assertThat(Integer.parseInt(advice(limited).header("Retry-After"))).isGreaterThan(100);
     }
   }

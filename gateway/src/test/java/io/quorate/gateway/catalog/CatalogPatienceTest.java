@@ -122,11 +122,10 @@ final class CatalogPatienceTest {
   private Future<?> in(long delayMs, long timeoutMs) {
     return vertx
         .timer(Math.min(delayMs, timeoutMs), MILLISECONDS)
-        .compose(
-            over ->
-                delayMs <= timeoutMs
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(ErrorCode.DEADLINE_EXCEEDED.error("too slow")));
+        .compose(over ->
+            delayMs <= timeoutMs
+                ? Future.succeededFuture()
+                : Future.failedFuture(ErrorCode.DEADLINE_EXCEEDED.error("too slow")));
   }
 
   private static CatalogClient client(long patienceMs, BiFunction<String, Long, Future<?>> reply) {
@@ -148,11 +147,10 @@ final class CatalogPatienceTest {
   /** Fails unless the request succeeds long before the client's patience ends. */
   private void await(CatalogClient client, Function<CatalogClient, Future<?>> request) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    vertx.runOnContext(
-        now ->
-            request
-                .apply(client)
-                .onComplete(reply -> done.complete(true), done::completeExceptionally));
+    vertx.runOnContext(now ->
+        request
+            .apply(client)
+            .onComplete(reply -> done.complete(true), done::completeExceptionally));
     assertThat(done.orTimeout(10, TimeUnit.SECONDS).join()).isTrue();
   }
 }

@@ -61,10 +61,9 @@ final class DeliveryMonitorTest {
   @Test
   void onlyTheWatchOfAWholeFolderIsThatOfAnInstance() {
     assertThat(List.of("", "deliveries/{", "deliveries/{a/}/instances/", "deliveries/{a/}/", "b}/"))
-        .filteredOn(
-            prefix ->
-                DeliveryFolder.isWatchedBy(
-                    WatchedKeys.ofPrefix(2, prefix.getBytes(UTF_8), ChangeFilter.ALL)))
+        .filteredOn(prefix ->
+            DeliveryFolder.isWatchedBy(
+                WatchedKeys.ofPrefix(2, prefix.getBytes(UTF_8), ChangeFilter.ALL)))
         .containsExactly("deliveries/{a/}/");
   }
 
@@ -123,8 +122,7 @@ final class DeliveryMonitorTest {
   }
 
   private void awaitHalted(int count) throws InterruptedException {
-    Eventually.until(
-        () ->
-            (int) edge.meters().get("quorate.gateway.halted.deliveries").gauge().value() == count);
+    Eventually.until(() ->
+        (int) edge.meters().get("quorate.gateway.halted.deliveries").gauge().value() == count);
   }
 }

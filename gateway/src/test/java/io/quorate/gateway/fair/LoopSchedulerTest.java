@@ -20,11 +20,10 @@ final class LoopSchedulerTest {
       scheduler.saw(tenantId);
       scheduler
           .inTurn(tenantId, work, tenantId)
-          .onSuccess(
-              id -> {
-                ran.add(id);
-                loop.spend(5);
-              });
+          .onSuccess(id -> {
+            ran.add(id);
+            loop.spend(5);
+          });
     }
   }
 

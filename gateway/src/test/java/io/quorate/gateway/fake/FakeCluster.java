@@ -41,10 +41,9 @@ public final class FakeCluster implements AutoCloseable {
     catalog.accept(first);
     view = first.build();
     view.getRoutesList()
-        .forEach(
-            route ->
-                group(route.getGroupId())
-                    .own(route.getTenantId(), route.getFirstShard(), route.getEpoch()));
+        .forEach(route ->
+            group(route.getGroupId())
+                .own(route.getTenantId(), route.getFirstShard(), route.getEpoch()));
   }
 
   /** Groups g1..gN, led by the nodes in turn; each tenant's shards spread over the groups. */

@@ -86,13 +86,12 @@ public final class FakeGroup {
     List<Entry> rows = new ArrayList<>();
     synchronized (this) {
       data.getOrDefault(new Range(tenantId, shard), new TreeMap<>(Arrays::compareUnsigned))
-          .forEach(
-              (key, versions) -> {
-                Version now = versions.lastEntry().getValue();
-                if (now.version() > 0) {
-                  rows.add(entry(key, now, false));
-                }
-              });
+          .forEach((key, versions) -> {
+            Version now = versions.lastEntry().getValue();
+            if (now.version() > 0) {
+              rows.add(entry(key, now, false));
+            }
+          });
       disown(tenantId, shard);
     }
     // As on a real node, this ends the long polls of the shard.
@@ -121,18 +120,16 @@ public final class FakeGroup {
   private long deleteKeysOf(int tenantId, long leaseId) {
     long next = revision + 1;
     long[] count = {0};
-    data.forEach(
-        (range, keys) -> {
-          if (range.tenantId() == tenantId) {
-            keys.forEach(
-                (key, versions) -> {
-                  if (versions.lastEntry().getValue().leaseId() == leaseId) {
-                    versions.put(next, Version.deleted(next));
-                    count[0]++;
-                  }
-                });
+    data.forEach((range, keys) -> {
+      if (range.tenantId() == tenantId) {
+        keys.forEach((key, versions) -> {
+          if (versions.lastEntry().getValue().leaseId() == leaseId) {
+            versions.put(next, Version.deleted(next));
+            count[0]++;
           }
         });
+      }
+    });
     revision = count[0] > 0 ? next : revision;
     return count[0];
   }
@@ -446,11 +443,9 @@ public final class FakeGroup {
         changes,
         parts.stream()
             .filter(part -> part.revision() > asked.after() && part.revision() <= upTo)
-            .filter(
-                part ->
-                    asked.filter().transactions()
-                        || changes.stream()
-                            .anyMatch(change -> change.revision() == part.revision()))
+            .filter(part ->
+                asked.filter().transactions()
+                    || changes.stream().anyMatch(change -> change.revision() == part.revision()))
             .toList());
   }
 
@@ -461,22 +456,21 @@ public final class FakeGroup {
       List<Change> changes) {
     versions
         .tailMap(asked.after(), false)
-        .forEach(
-            (at, version) -> {
-              Map.Entry<Long, Version> before = versions.lowerEntry(at);
-              boolean had = before != null && before.getValue().version() > 0;
-              boolean withValue = asked.filter().previousValues();
-              Change change =
-                  new Change(
-                      key,
-                      at,
-                      version.version() == 0 ? null : entry(key, version, false),
-                      had ? entry(key, before.getValue(), !withValue) : null,
-                      had && withValue);
-              if (asked.filter().wants(change)) {
-                changes.add(change);
-              }
-            });
+        .forEach((at, version) -> {
+          Map.Entry<Long, Version> before = versions.lowerEntry(at);
+          boolean had = before != null && before.getValue().version() > 0;
+          boolean withValue = asked.filter().previousValues();
+          Change change =
+              new Change(
+                  key,
+                  at,
+                  version.version() == 0 ? null : entry(key, version, false),
+                  had ? entry(key, before.getValue(), !withValue) : null,
+                  had && withValue);
+          if (asked.filter().wants(change)) {
+            changes.add(change);
+          }
+        });
   }
 
   private boolean owns(int tenantId, int shard, long epoch) {

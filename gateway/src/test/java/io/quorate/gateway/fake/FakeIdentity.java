@@ -135,12 +135,11 @@ public final class FakeIdentity {
         }
       }
       case USE_API_KEY ->
-          records.replaceAll(
-              (name, known) ->
-                  known instanceof ApiKeyRecord key
-                          && key.getKeyId().equals(change.getUseApiKey().getKeyId())
-                      ? key.toBuilder().setLastUsedAtMs(clock.millis()).build()
-                      : known);
+          records.replaceAll((name, known) ->
+              known instanceof ApiKeyRecord key
+                      && key.getKeyId().equals(change.getUseApiKey().getKeyId())
+                  ? key.toBuilder().setLastUsedAtMs(clock.millis()).build()
+                  : known);
       case SHARE_SESSION, EXTEND_SESSION, SWITCH_SESSION, RESET_ADMIN, CHANGE_NOT_SET -> {}
     }
     return answer.build();

@@ -142,13 +142,11 @@ public final class FakeNode {
     grpc.callHandler(
         method.server(),
         call ->
-            call.handler(
-                request ->
-                    cluster
-                        .services()
-                        .call(nodeId, method, request, call.timeout())
-                        .onComplete(
-                            call.response()::end, failure -> fail(call.response(), failure))));
+            call.handler(request ->
+                cluster
+                    .services()
+                    .call(nodeId, method, request, call.timeout())
+                    .onComplete(call.response()::end, failure -> fail(call.response(), failure))));
   }
 
   private static void fail(GrpcServerResponse<?, ?> response, Throwable failure) {
@@ -235,38 +233,33 @@ public final class FakeNode {
     request.errorHandler(ignored -> {});
     request.exceptionHandler(ignored -> {});
     request.response().exceptionHandler(ignored -> {});
-    request.handler(
-        batch ->
-            CallFrames.read(
-                batch,
-                (kind, call, bytes, offset, length) -> {
-                  Buffer frame = Buffer.buffer().appendBytes(bytes, offset, length);
-                  Answer answer =
-                      new Answer() {
-                        @Override
-                        public void reply(ByteWriter reply) {
-                          request
-                              .response()
-                              .write(Buffer.buffer(DataFrame.REPLY.frame(call, reply)));
-                        }
+    request.handler(batch ->
+        CallFrames.read(
+            batch,
+            (kind, call, bytes, offset, length) -> {
+              Buffer frame = Buffer.buffer().appendBytes(bytes, offset, length);
+              Answer answer =
+                  new Answer() {
+                    @Override
+                    public void reply(ByteWriter reply) {
+                      request.response().write(Buffer.buffer(DataFrame.REPLY.frame(call, reply)));
+                    }
 
-                        @Override
-                        public void lose() {
-                          request.response().cancel();
-                        }
-                      };
-                  streamedFrames.incrementAndGet();
-                  delayed(
-                      () -> {
-                        switch (DataFrame.byNumber(kind)) {
-                          case WRITE -> write(frame, answer);
-                          case READ -> read(frame, answer);
-                          case WATCH -> watch(frame, answer);
-                          case REPLY, LAST ->
-                              throw new AssertionError("a gateway sent frame " + kind);
-                        }
-                      });
-                }));
+                    @Override
+                    public void lose() {
+                      request.response().cancel();
+                    }
+                  };
+              streamedFrames.incrementAndGet();
+              delayed(() -> {
+                switch (DataFrame.byNumber(kind)) {
+                  case WRITE -> write(frame, answer);
+                  case READ -> read(frame, answer);
+                  case WATCH -> watch(frame, answer);
+                  case REPLY, LAST -> throw new AssertionError("a gateway sent frame " + kind);
+                }
+              });
+            }));
     request.response().write(Buffer.buffer());
   }
 
@@ -361,16 +354,15 @@ public final class FakeNode {
     watchContext = vertx.getOrCreateContext();
     request.errorHandler(ignored -> watchers.remove(request.response()));
     request.exceptionHandler(ignored -> watchers.remove(request.response()));
-    request.handler(
-        wanted -> {
-          CatalogView view = cluster.view();
-          if (view.getRevision() > wanted.getKnownRevision()
-              && !cluster.services().stalled.contains(nodeId)) {
-            request.response().write(view);
-          }
-          watchers.add(request.response());
-          confirm(request.response(), System.nanoTime());
-        });
+    request.handler(wanted -> {
+      CatalogView view = cluster.view();
+      if (view.getRevision() > wanted.getKnownRevision()
+          && !cluster.services().stalled.contains(nodeId)) {
+        request.response().write(view);
+      }
+      watchers.add(request.response());
+      confirm(request.response(), System.nanoTime());
+    });
   }
 
   private void confirm(

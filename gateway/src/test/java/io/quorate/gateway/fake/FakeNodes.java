@@ -240,10 +240,8 @@ public final class FakeNodes implements NodeClient {
   private ListSnapshotsResponse deleteSnapshots(String nodeId, SnapshotRequest request) {
     deletions.add(nodeId + " keeps " + request.getKeep());
     if (deletesSnapshotsById) {
-      snapshots.removeIf(
-          made ->
-              made.getNodeId().equals(nodeId)
-                  && made.getSnapshotId().equals(request.getSnapshotId()));
+      snapshots.removeIf(made ->
+          made.getNodeId().equals(nodeId) && made.getSnapshotId().equals(request.getSnapshotId()));
     }
     return snapshots(nodeId, request.getGroupId());
   }

@@ -23,11 +23,10 @@ public final class RoutedServer {
     Handler<HttpServerRequest> router = ApiRouter.of(vertx, List.of(modules));
     return vertx
         .createHttpServer(options)
-        .requestHandler(
-            request -> {
-              CorrelationId.of(request.response());
-              router.handle(request);
-            })
+        .requestHandler(request -> {
+          CorrelationId.of(request.response());
+          router.handle(request);
+        })
         .listen(0, "127.0.0.1")
         .toCompletionStage()
         .toCompletableFuture()

@@ -184,13 +184,12 @@ public final class TestCluster {
     created.get(leaderOf(group)).getReplicasList().stream()
         .filter(replica -> replica.getGroupId().equals(group))
         .flatMap(replica -> replica.getMembersList().stream())
-        .forEach(
-            member -> {
-              record.addReplicas(member.getNodeId());
-              if (member.getLearner()) {
-                record.addLearners(member.getNodeId());
-              }
-            });
+        .forEach(member -> {
+          record.addReplicas(member.getNodeId());
+          if (member.getLearner()) {
+            record.addLearners(member.getNodeId());
+          }
+        });
     return (record.getReplicasCount() == 0 ? record.addAllReplicas(members.get(group)) : record)
         .build();
   }
@@ -205,13 +204,12 @@ public final class TestCluster {
 
   public ClusterObservation observe() {
     Map<String, NodeAnswer> answers = new LinkedHashMap<>();
-    nodes.forEach(
-        (id, status) ->
-            answers.put(
-                id,
-                status == null
-                    ? new NodeAnswer.Silent("no response within 700 ms")
-                    : new NodeAnswer.Answered(status.build(), NOW_MS, roundTripMs)));
+    nodes.forEach((id, status) ->
+        answers.put(
+            id,
+            status == null
+                ? new NodeAnswer.Silent("no response within 700 ms")
+                : new NodeAnswer.Answered(status.build(), NOW_MS, roundTripMs)));
     return new ClusterObservation(Instant.EPOCH, catalog(), answers);
   }
 

@@ -61,15 +61,13 @@ final class GuardedFetchTest {
     request.pause();
     upstream
         .connect(URI.create(issuer.url()).getPort(), "127.0.0.1")
-        .onSuccess(
-            far ->
-                request
-                    .toNetSocket()
-                    .onSuccess(
-                        near -> {
-                          near.pipeTo(far);
-                          far.pipeTo(near);
-                        }));
+        .onSuccess(far ->
+            request
+                .toNetSocket()
+                .onSuccess(near -> {
+                  near.pipeTo(far);
+                  far.pipeTo(near);
+                }));
   }
 
   @Test

@@ -376,14 +376,13 @@ final class TokenExchangeTest {
   void malformedKeysAreIgnored() {
     JsonObject rsa = new JsonObject().put("kty", "RSA");
     JsonObject ec = new JsonObject().put("kty", "EC").put("crv", "P-256");
-    issuer.changeKeys(
-        keys ->
-            keys.add(0, rsa.copy().put("kid", "bad1").put("n", "!").put("e", "AQAB"))
-                .add(0, rsa.copy().put("kid", "bad2").put("n", 7).put("e", "AQAB"))
-                .add(0, rsa.copy().put("kid", "bad3").put("n", "x".repeat(400)))
-                .add(0, rsa.copy().put("kid", "short").put("n", "x".repeat(40)).put("e", "AQAB"))
-                .add(0, ec.copy().put("kid", "bad4").put("x", "AA"))
-                .add(0, "no key at all"));
+    issuer.changeKeys(keys ->
+        keys.add(0, rsa.copy().put("kid", "bad1").put("n", "!").put("e", "AQAB"))
+            .add(0, rsa.copy().put("kid", "bad2").put("n", 7).put("e", "AQAB"))
+            .add(0, rsa.copy().put("kid", "bad3").put("n", "x".repeat(400)))
+            .add(0, rsa.copy().put("kid", "short").put("n", "x".repeat(40)).put("e", "AQAB"))
+            .add(0, ec.copy().put("kid", "bad4").put("x", "AA"))
+            .add(0, "no key at all"));
     assertThat(identify(issuer.token(claims())).username()).isEqualTo("corp:ada");
     assertThat(identify(issuer.sign("ES256", "e1", claims())).username()).isEqualTo("corp:ada");
   }

@@ -105,22 +105,19 @@ final class KeyPollHeapTest {
         }
         assertThat(get(connection, "/v1/kv/other").await()).startsWith("404");
       }
-      Eventually.until(
-          () ->
-              liveWatches(server, replies) + polls.stream().filter(Future::isComplete).count()
-                  == polls.size());
+      Eventually.until(() ->
+          liveWatches(server, replies) + polls.stream().filter(Future::isComplete).count()
+              == polls.size());
       assertThat(polls.stream().filter(Future::isComplete).map(Future::result))
-          .allSatisfy(
-              refusal ->
-                  assertThat(refusal).startsWith("429").contains("too_many_requests", reason))
+          .allSatisfy(refusal ->
+              assertThat(refusal).startsWith("429").contains("too_many_requests", reason))
           .hasSize(polls.size() - accepted);
 
       RawHttp.once(port, "PUT", "/v1/kv/flag-0", EdgeFixture.OWNER, "on".getBytes(UTF_8));
       assertThat(polls.get(0).await()).isEqualTo("200 on");
-      Eventually.until(
-          () ->
-              polls.stream().filter(poll -> "200 on".equals(poll.result())).count()
-                  == (keys == 1 ? accepted : 1));
+      Eventually.until(() ->
+          polls.stream().filter(poll -> "200 on".equals(poll.result())).count()
+              == (keys == 1 ? accepted : 1));
       connections.forEach(connection -> connection.close().await());
       Eventually.until(() -> liveWatches(server, replies) == 0);
     } finally {
@@ -144,15 +141,13 @@ final class KeyPollHeapTest {
   private static Future<String> get(HttpClient connection, String target) {
     return connection
         .request(HttpMethod.GET, target)
-        .compose(
-            request ->
-                request
-                    .putHeader("Authorization", EdgeFixture.READER)
-                    .putHeader("Padding", "x".repeat(800))
-                    .send()
-                    .compose(
-                        response ->
-                            response.body().map(body -> response.statusCode() + " " + body)));
+        .compose(request ->
+            request
+                .putHeader("Authorization", EdgeFixture.READER)
+                .putHeader("Padding", "x".repeat(800))
+                .send()
+                .compose(
+                    response -> response.body().map(body -> response.statusCode() + " " + body)));
   }
 
   private static int liveWatches(Process server, BufferedReader replies) {

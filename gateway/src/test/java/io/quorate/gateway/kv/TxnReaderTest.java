@@ -46,7 +46,8 @@ class TxnReaderTest {
               {'key':'k','op':'<','version':3},{'key':'k','op':'<=','create_revision':4},
               {'key':'k','op':'>','mod_revision':5},{'key':'k','op':'>=','lease':6},
               {'key':'k','exists':true},{'key':'k','exists':false},
-              {'key':'k','op':'!=','exists':true}]}""");
+              {'key':'k','op':'!=','exists':true}]}\
+            """);
     assertThat(txn.compares())
         .usingRecursiveComparison()
         .isEqualTo(
@@ -68,7 +69,8 @@ class TxnReaderTest {
         read(
             """
             {'compare':[{'key':'k','op':'>=','number':-10},{'prefix':'k','count':0},
-             {'start':'k','op':'<','count':3},{'start':'k','end':'v','op':'!=','digest':'fffffffffffffffe'}]}""");
+             {'start':'k','op':'<','count':3},{'start':'k','end':'v','op':'!=','digest':'fffffffffffffffe'}]}\
+            """);
     assertThat(txn.compares())
         .usingRecursiveComparison()
         .isEqualTo(
@@ -89,7 +91,8 @@ class TxnReaderTest {
               {'delete_range':{'prefix':'k'}},{'delete_range':{'start':'k'}},
               {'delete_range':{'end':'k'}}],
              'failure':[{'increment':{'key':'k'}},{'increment':{'by':-2,'key':'k'}},
-              {'append':{'value':'v','key':'k'}}]}""");
+              {'append':{'value':'v','key':'k'}}]}\
+            """);
     assertThat(txn.success())
         .usingRecursiveComparison()
         .isEqualTo(

@@ -77,28 +77,24 @@ final class GrpcLocksTest {
     Called<Q, R> called = new Called<>();
     client
         .request(SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"), method.client())
-        .onSuccess(
-            call -> {
-              call.headers().set("authorization", token);
-              if (timeoutMs > 0) {
-                call.timeout(timeoutMs, TimeUnit.MILLISECONDS);
-              }
-              call.exceptionHandler(failure -> {});
-              call.response()
-                  .onSuccess(
-                      response -> {
-                        response.handler(called.heard::add);
-                        response.endHandler(
-                            end -> {
-                              String late = response.trailers().get("quorate-code");
-                              String code =
-                                  late != null ? late : response.headers().get("quorate-code");
-                              called.heard.add(response.status().name() + " " + code);
-                            });
-                      });
-              call.end(message);
-              called.call.complete(call);
-            });
+        .onSuccess(call -> {
+          call.headers().set("authorization", token);
+          if (timeoutMs > 0) {
+            call.timeout(timeoutMs, TimeUnit.MILLISECONDS);
+          }
+          call.exceptionHandler(failure -> {});
+          call.response()
+              .onSuccess(response -> {
+                response.handler(called.heard::add);
+                response.endHandler(end -> {
+                  String late = response.trailers().get("quorate-code");
+                  String code = late != null ? late : response.headers().get("quorate-code");
+                  called.heard.add(response.status().name() + " " + code);
+                });
+              });
+          call.end(message);
+          called.call.complete(call);
+        });
     return called;
   }
 

@@ -43,11 +43,10 @@ public final class ContractClient extends HttpClient {
       HttpRequest request, HttpResponse.BodyHandler<T> handler) {
     return client
         .sendAsync(request, watching(request, handler))
-        .thenApply(
-            response -> {
-              verify(request, response);
-              return response;
-            });
+        .thenApply(response -> {
+          verify(request, response);
+          return response;
+        });
   }
 
   @Override

@@ -84,7 +84,8 @@ final class ContractTest {
     body =
         """
         {"type":"https://quorate.dev/problems/not_found","title":"Not found","status":404,
-         "detail":"there is no such key","code":"not_found","request_id":"%s"}"""
+         "detail":"there is no such key","code":"not_found","request_id":"%s"}\
+        """
             .formatted(ID);
     assertFine();
     String good = body;

@@ -92,12 +92,11 @@ final class TokenBucketTest {
     Thread[] threads = new Thread[4];
     for (int i = 0; i < threads.length; i++) {
       threads[i] =
-          new Thread(
-              () -> {
-                for (int asked = 0; asked < 50_000; asked++) {
-                  served.add(bucket.take(1, 0) ? 1 : 0);
-                }
-              });
+          new Thread(() -> {
+            for (int asked = 0; asked < 50_000; asked++) {
+              served.add(bucket.take(1, 0) ? 1 : 0);
+            }
+          });
       threads[i].start();
     }
     for (Thread thread : threads) {

@@ -30,12 +30,11 @@ final class DataLineageTest {
     assertThat(
             List.of(
                 id(view -> view.setEpoch(5).setRevision(5)),
-                id(
-                    view -> {
-                      view.addGroupsBuilder().setGroupId("g2").setRevisionFloor(9);
-                      view.getRoutesBuilder(0).setGroupId("g2");
-                      view.getTenantsBuilder(1).setMovedFloors(-9);
-                    }),
+                id(view -> {
+                  view.addGroupsBuilder().setGroupId("g2").setRevisionFloor(9);
+                  view.getRoutesBuilder(0).setGroupId("g2");
+                  view.getTenantsBuilder(1).setMovedFloors(-9);
+                }),
                 id(view -> view.getTenantsBuilder(1).getStorageQuotaBuilder().setMaxKeys(5)),
                 id(view -> view.addTenantsBuilder().setTenantId(TENANT + 1).setLastInPlaceJob(3)),
                 id(view -> view.addGroupsBuilder().setGroupId("g2").setRevisionFloor(9))))

@@ -246,13 +246,12 @@ final class ScannerTest {
 
     private List<String> wanted(ScanRange range) {
       List<String> wanted = new ArrayList<>();
-      model.forEach(
-          (key, value) -> {
-            if (Arrays.compareUnsigned(key, range.start()) >= 0
-                && (range.end().length == 0 || Arrays.compareUnsigned(key, range.end()) < 0)) {
-              wanted.add(text(key, value));
-            }
-          });
+      model.forEach((key, value) -> {
+        if (Arrays.compareUnsigned(key, range.start()) >= 0
+            && (range.end().length == 0 || Arrays.compareUnsigned(key, range.end()) < 0)) {
+          wanted.add(text(key, value));
+        }
+      });
       if (range.reverse()) {
         java.util.Collections.reverse(wanted);
       }
@@ -436,13 +435,12 @@ final class ScannerTest {
       FakeGroup group = groups.get(Integer.parseInt(frame.groupId().substring(1)));
       List<ReadResult> results =
           frame.operations().stream()
-              .map(
-                  read ->
-                      read instanceof ReadOperation.RevisionAt at
-                          ? past(frame.groupId(), at)
-                          : read instanceof ReadOperation.Commits commits
-                              ? commitPoint(frame.groupId(), commits)
-                              : page(group, read))
+              .map(read ->
+                  read instanceof ReadOperation.RevisionAt at
+                      ? past(frame.groupId(), at)
+                      : read instanceof ReadOperation.Commits commits
+                          ? commitPoint(frame.groupId(), commits)
+                          : page(group, read))
               .toList();
       for (ReadResult result : results) {
         rowsRead += result instanceof ReadResult.Page page ? page.entries().size() : 0;

@@ -179,12 +179,11 @@ final class AdmissionTest {
               .request(
                   SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"),
                   PublicMethods.KV_GET.client())
-              .compose(
-                  request -> {
-                    request.headers().set("authorization", EdgeFixture.OWNER);
-                    return request.send(
-                        GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
-                  })
+              .compose(request -> {
+                request.headers().set("authorization", EdgeFixture.OWNER);
+                return request.send(
+                    GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
+              })
               .compose(
                   response -> response.end().transform(ended -> Future.succeededFuture(response)))
               .toCompletionStage()
@@ -222,11 +221,10 @@ final class AdmissionTest {
     start(new RateLimits(0, 0, 0, 1));
     for (int round = 0; round < 3; round++) {
       AtomicReference<Socket> watcher = new AtomicReference<>();
-      Eventually.until(
-          () -> {
-            watcher.set(watch());
-            return watcher.get() != null;
-          });
+      Eventually.until(() -> {
+        watcher.set(watch());
+        return watcher.get() != null;
+      });
       Answer second =
           RawHttp.once(edge.port(), "GET", "/v1/watch?prefix=b", EdgeFixture.OWNER, null);
       assertThat(second.status()).isEqualTo(429);
@@ -243,11 +241,10 @@ final class AdmissionTest {
       for (int round = 0; round < 3; round++) {
         AtomicReference<GrpcClientRequest<WatchRequest, WatchResponse>> call =
             new AtomicReference<>();
-        Eventually.until(
-            () -> {
-              call.set(watch(client));
-              return get(call.get().response()).headers().get("quorate-code") == null;
-            });
+        Eventually.until(() -> {
+          call.set(watch(client));
+          return get(call.get().response()).headers().get("quorate-code") == null;
+        });
         assertThat(watch()).isNull();
         call.get().cancel();
       }

@@ -141,10 +141,9 @@ final class DocumentedRoutesTest {
             Optional.empty());
     Router router = Router.router(vertx);
     Access nobody =
-        new Access(
-            authorization -> {
-              throw new QuorateException(ErrorCode.UNAUTHENTICATED, "nobody");
-            });
+        new Access(authorization -> {
+          throw new QuorateException(ErrorCode.UNAUTHENTICATED, "nobody");
+        });
     CatalogSource catalog = new EmptyCatalog();
     NodeClient nodes = new SilentNodes();
     GatewayModules.Parts parts =

@@ -254,27 +254,22 @@ final class GrpcFramesTest {
   private static String call(String method, String type, Consumer<HttpClientRequest> send) {
     return await(
         open(method, type)
-            .compose(
-                request -> {
-                  send.accept(request);
-                  return request
-                      .response()
-                      .compose(response -> response.end().map(ended -> outcome(response)));
-                })
-            .otherwise(
-                failure ->
-                    failure instanceof StreamResetException reset
-                        ? "reset " + reset.getCode()
-                        : failure.toString()));
+            .compose(request -> {
+              send.accept(request);
+              return request
+                  .response()
+                  .compose(response -> response.end().map(ended -> outcome(response)));
+            })
+            .otherwise(failure ->
+                failure instanceof StreamResetException reset
+                    ? "reset " + reset.getCode()
+                    : failure.toString()));
   }
 
   private static Future<HttpClientRequest> open(String method, String type) {
     return http.request(HttpMethod.POST, edge.port(), "127.0.0.1", "/quorate.v1." + method)
-        .map(
-            request ->
-                request
-                    .putHeader("content-type", type)
-                    .putHeader("authorization", EdgeFixture.OWNER));
+        .map(request ->
+            request.putHeader("content-type", type).putHeader("authorization", EdgeFixture.OWNER));
   }
 
   private static String outcome(HttpClientResponse response) {

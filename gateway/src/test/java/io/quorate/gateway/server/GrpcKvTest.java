@@ -87,13 +87,11 @@ final class GrpcKvTest {
 
     assertThat(call(PublicMethods.KV_TXN, txn.build()).status()).isEqualTo(GrpcStatus.OK);
 
-    Eventually.until(
-        () ->
-            edge.cluster().services().audited().stream()
-                .anyMatch(
-                    line ->
-                        line.getTarget().equals("prefix/{audited}/")
-                            && line.getActor().getAddress().equals("127.0.0.1")));
+    Eventually.until(() ->
+        edge.cluster().services().audited().stream()
+            .anyMatch(line ->
+                line.getTarget().equals("prefix/{audited}/")
+                    && line.getActor().getAddress().equals("127.0.0.1")));
   }
 
   @Test
@@ -134,13 +132,12 @@ final class GrpcKvTest {
             get("k".repeat(Limits.MAX_KEY_BYTES + 1)), "key_too_long",
             get("a").toBuilder().setStale(true).build(), "invalid_argument",
             get("a").toBuilder().setRevision(1).build(), "invalid_argument");
-    codes.forEach(
-        (invalid, code) -> {
-          BatchRequest.Builder batch = BatchRequest.newBuilder();
-          batch.addOperationsBuilder().setPut(put("beside-invalid", "v"));
-          batch.addOperationsBuilder().setGet(invalid);
-          assertThat(call(PublicMethods.KV_BATCH, batch.build()).code()).isEqualTo(code);
-        });
+    codes.forEach((invalid, code) -> {
+      BatchRequest.Builder batch = BatchRequest.newBuilder();
+      batch.addOperationsBuilder().setPut(put("beside-invalid", "v"));
+      batch.addOperationsBuilder().setGet(invalid);
+      assertThat(call(PublicMethods.KV_BATCH, batch.build()).code()).isEqualTo(code);
+    });
     assertThat(call(PublicMethods.KV_GET, get("beside-invalid")).status())
         .isEqualTo(GrpcStatus.NOT_FOUND);
   }
@@ -217,14 +214,13 @@ final class GrpcKvTest {
                 .request(
                     SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"),
                     PublicMethods.KV_PUT.client())
-                .compose(
-                    request -> {
-                      request.headers().set("authorization", EdgeFixture.OWNER);
-                      return request
-                          .encoding("gzip")
-                          .send(put("g/zip", "x".repeat(100_000)).build())
-                          .compose(GrpcKvTest::collect);
-                    }));
+                .compose(request -> {
+                  request.headers().set("authorization", EdgeFixture.OWNER);
+                  return request
+                      .encoding("gzip")
+                      .send(put("g/zip", "x".repeat(100_000)).build())
+                      .compose(GrpcKvTest::collect);
+                }));
     assertThat(packed.status()).isEqualTo(GrpcStatus.UNIMPLEMENTED);
     assertThat(packed.code()).isEqualTo("invalid_argument");
     assertThat(call(PublicMethods.KV_GET, get("g/zip")).code()).isEqualTo("not_found");
@@ -340,12 +336,11 @@ final class GrpcKvTest {
       responses.add(
           await(
               http.request(HttpMethod.POST, edge.port(), "127.0.0.1", "/" + method.fullName())
-                  .compose(
-                      request ->
-                          request
-                              .putHeader("Content-Type", "application/grpc")
-                              .putHeader("Authorization", EdgeFixture.OWNER)
-                              .send(frame))
+                  .compose(request ->
+                      request
+                          .putHeader("Content-Type", "application/grpc")
+                          .putHeader("Authorization", EdgeFixture.OWNER)
+                          .send(frame))
                   .onSuccess(HttpClientResponse::pause)));
     }
     List<Future<Buffer>> bodies = responses.stream().map(HttpClientResponse::body).toList();
@@ -424,16 +419,15 @@ final class GrpcKvTest {
         await(
             client
                 .request(address, PublicMethods.LEASE_KEEP_ALIVE.client())
-                .compose(
-                    request -> {
-                      request.headers().set("authorization", EdgeFixture.OWNER);
-                      for (int i = 0; i < count; i++) {
-                        long each = i % 3 == 2 ? 0 : i % 3 == 1 ? 7 + i : id;
-                        request.write(LeaseKeepAliveRequest.newBuilder().setId(each).build());
-                      }
-                      request.end();
-                      return request.response().compose(GrpcKvTest::collect);
-                    }));
+                .compose(request -> {
+                  request.headers().set("authorization", EdgeFixture.OWNER);
+                  for (int i = 0; i < count; i++) {
+                    long each = i % 3 == 2 ? 0 : i % 3 == 1 ? 7 + i : id;
+                    request.write(LeaseKeepAliveRequest.newBuilder().setId(each).build());
+                  }
+                  request.end();
+                  return request.response().compose(GrpcKvTest::collect);
+                }));
     assertThat(answer.status()).isEqualTo(GrpcStatus.OK);
     assertThat(answer.messages()).hasSize(count);
     for (int i = 0; i < count; i++) {
@@ -483,30 +477,28 @@ final class GrpcKvTest {
     return await(
         client
             .request(address, method.client())
-            .compose(
-                request -> {
-                  if (token != null) {
-                    request.headers().set("authorization", token);
-                  }
-                  // Collected from here, on the event loop: the test's thread could come too late.
-                  return request.send(message).compose(GrpcKvTest::collect);
-                }));
+            .compose(request -> {
+              if (token != null) {
+                request.headers().set("authorization", token);
+              }
+              // Collected from here, on the event loop: the test's thread could come too late.
+              return request.send(message).compose(GrpcKvTest::collect);
+            }));
   }
 
   private static <Q, R> Answer<R> callWithAll(Method<Q, R> method, List<Q> messages) {
     return await(
         client
             .request(SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"), method.client())
-            .compose(
-                request -> {
-                  request.headers().set("authorization", EdgeFixture.OWNER);
-                  var answer = request.response().compose(GrpcKvTest::collect);
-                  // Without this, Vert.x omits the headers of a call that has no message.
-                  request.writeHead();
-                  messages.forEach(request::write);
-                  request.end();
-                  return answer;
-                }));
+            .compose(request -> {
+              request.headers().set("authorization", EdgeFixture.OWNER);
+              var answer = request.response().compose(GrpcKvTest::collect);
+              // Without this, Vert.x omits the headers of a call that has no message.
+              request.writeHead();
+              messages.forEach(request::write);
+              request.end();
+              return answer;
+            }));
   }
 
   private static <Q, R> Future<Answer<R>> collect(GrpcClientResponse<Q, R> response) {
@@ -514,15 +506,14 @@ final class GrpcKvTest {
     response.handler(messages::add);
     return response
         .end()
-        .transform(
-            ended -> {
-              String code = response.trailers().get("quorate-code");
-              return Future.succeededFuture(
-                  new Answer<>(
-                      response.status(),
-                      code != null ? code : response.headers().get("quorate-code"),
-                      messages));
-            });
+        .transform(ended -> {
+          String code = response.trailers().get("quorate-code");
+          return Future.succeededFuture(
+              new Answer<>(
+                  response.status(),
+                  code != null ? code : response.headers().get("quorate-code"),
+                  messages));
+        });
   }
 
   private static <T> T await(Future<T> future) {

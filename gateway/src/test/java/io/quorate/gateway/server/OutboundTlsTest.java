@@ -45,16 +45,14 @@ final class OutboundTlsTest {
     var server =
         vertx
             .createHttpServer(new HttpServerOptions().setSsl(true).setKeyCertOptions(certificate))
-            .requestHandler(
-                request ->
-                    request
-                        .body()
-                        .onSuccess(
-                            body -> {
-                              firstRequest.complete(
-                                  request.headers() + body.toString(StandardCharsets.ISO_8859_1));
-                              request.response().end();
-                            }));
+            .requestHandler(request ->
+                request
+                    .body()
+                    .onSuccess(body -> {
+                      firstRequest.complete(
+                          request.headers() + body.toString(StandardCharsets.ISO_8859_1));
+                      request.response().end();
+                    }));
     port = await(server.listen(0, "127.0.0.1")).actualPort();
   }
 

@@ -85,14 +85,12 @@ final class ReadinessTest {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     client
         .request(SocketAddress.inetSocketAddress(gateway.port(), "127.0.0.1"), method.client())
-        .compose(
-            call ->
-                call.send(HealthCheckRequest.newBuilder().setService(service).build())
-                    .onSuccess(
-                        response -> {
-                          response.handler(message -> events.add(message.getStatus().name()));
-                          response.end().onComplete(ended -> events.add(response.status().name()));
-                        }))
+        .compose(call ->
+            call.send(HealthCheckRequest.newBuilder().setService(service).build())
+                .onSuccess(response -> {
+                  response.handler(message -> events.add(message.getStatus().name()));
+                  response.end().onComplete(ended -> events.add(response.status().name()));
+                }))
         .onFailure(failure -> events.add(failure.toString()));
     return events;
   }

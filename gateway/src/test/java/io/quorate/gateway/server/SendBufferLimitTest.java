@@ -32,11 +32,10 @@ class SendBufferLimitTest {
     HttpServer server =
         vertx
             .createHttpServer()
-            .connectionHandler(
-                connection -> {
-                  SendBufferLimit.bound(connection);
-                  connection.closeHandler(left::complete);
-                })
+            .connectionHandler(connection -> {
+              SendBufferLimit.bound(connection);
+              connection.closeHandler(left::complete);
+            })
             .requestHandler(request -> request.response().end())
             .listen(0, "127.0.0.1")
             .toCompletionStage()

@@ -96,18 +96,16 @@ final class SilentStreamsTest {
     Future<GrpcClientRequest<Q, R>> opened =
         GrpcClient.client(VERTX)
             .request(address, method.client())
-            .onSuccess(
-                call -> {
-                  call.headers().set("authorization", EdgeFixture.OWNER);
-                  call.exceptionHandler(heard::add);
-                  call.response()
-                      .onSuccess(
-                          response -> {
-                            response.handler(heard::add);
-                            response.exceptionHandler(heard::add);
-                            response.endHandler(end -> heard.add(response.status()));
-                          });
-                });
+            .onSuccess(call -> {
+              call.headers().set("authorization", EdgeFixture.OWNER);
+              call.exceptionHandler(heard::add);
+              call.response()
+                  .onSuccess(response -> {
+                    response.handler(heard::add);
+                    response.exceptionHandler(heard::add);
+                    response.endHandler(end -> heard.add(response.status()));
+                  });
+            });
     return opened.toCompletionStage().toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
   }
 

@@ -82,15 +82,14 @@ final class TracesTest {
     Span span = traces.begin(request, RouteClass.KV_WRITE);
     request
         .body()
-        .onSuccess(
-            body ->
-                vertx.setTimer(
-                    1,
-                    timer -> {
-                      traces.answered(traces.current(), batch(System.nanoTime()));
-                      Traces.end(span, 200);
-                      request.response().end();
-                    }));
+        .onSuccess(body ->
+            vertx.setTimer(
+                1,
+                timer -> {
+                  traces.answered(traces.current(), batch(System.nanoTime()));
+                  Traces.end(span, 200);
+                  request.response().end();
+                }));
   }
 
   private static BatchTiming batch(long now) {

@@ -97,20 +97,19 @@ final class DataStreamsTest {
   private void exchange(GrpcServerRequest<Buffer, Buffer> stream) {
     stream.exceptionHandler(ignored -> {});
     stream.errorHandler(ignored -> {});
-    stream.handler(
-        batch -> {
-          List<String> message = new ArrayList<>();
-          CallFrames.<RuntimeException>read(
-              batch,
-              (kind, call, bytes, offset, length) -> {
-                String payload = new String(bytes, offset, length, UTF_8);
-                message.add(payload);
-                script.called(stream, DataFrame.byNumber(kind), call, payload);
-              });
-          if (!message.isEmpty()) {
-            messages.add(message);
-          }
-        });
+    stream.handler(batch -> {
+      List<String> message = new ArrayList<>();
+      CallFrames.<RuntimeException>read(
+          batch,
+          (kind, call, bytes, offset, length) -> {
+            String payload = new String(bytes, offset, length, UTF_8);
+            message.add(payload);
+            script.called(stream, DataFrame.byNumber(kind), call, payload);
+          });
+      if (!message.isEmpty()) {
+        messages.add(message);
+      }
+    });
     stream.response().write(Buffer.buffer());
     opened.complete(stream);
   }
@@ -291,24 +290,22 @@ final class DataStreamsTest {
   private Future<String> call(String payload, long timeoutMs) {
     return streams
         .call("n1", Methods.DATA_WRITE, Buffer.buffer(payload), timeoutMs)
-        .transform(
-            answer ->
-                Future.succeededFuture(
-                    answer.succeeded()
-                        ? answer.result().toString()
-                        : ((QuorateException) answer.cause()).code().name()));
+        .transform(answer ->
+            Future.succeededFuture(
+                answer.succeeded()
+                    ? answer.result().toString()
+                    : ((QuorateException) answer.cause()).code().name()));
   }
 
   private <T> T onLoop(Callable<T> task) throws Exception {
     Promise<T> promise = Promise.promise();
-    loop.runOnContext(
-        ignored -> {
-          try {
-            promise.complete(task.call());
-          } catch (Exception e) {
-            promise.fail(e);
-          }
-        });
+    loop.runOnContext(ignored -> {
+      try {
+        promise.complete(task.call());
+      } catch (Exception e) {
+        promise.fail(e);
+      }
+    });
     return get(promise.future());
   }
 

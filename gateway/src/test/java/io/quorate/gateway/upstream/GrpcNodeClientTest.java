@@ -95,12 +95,10 @@ final class GrpcNodeClientTest {
   void theFieldOfAnErrorComesThrough() throws Exception {
     String field = "definition.users[\u00e4+\n]";
     int port =
-        serve(
-            request -> {
-              GrpcTrailers.put(
-                  request.response().trailers(), QuorateException.invalid(field, "no"));
-              answer(request, null, "3", "invalid_argument");
-            });
+        serve(request -> {
+          GrpcTrailers.put(request.response().trailers(), QuorateException.invalid(field, "no"));
+          answer(request, null, "3", "invalid_argument");
+        });
     assertThat(call(port, 5_000)).isEqualTo("INVALID_ARGUMENT " + field);
   }
 
@@ -149,19 +147,17 @@ final class GrpcNodeClientTest {
     NetServer relay =
         vertx
             .createNetServer(new NetServerOptions().setPort(0))
-            .connectHandler(
-                front -> {
-                  front.pause();
-                  vertx
-                      .createNetClient()
-                      .connect(behind, "127.0.0.1")
-                      .onSuccess(
-                          back -> {
-                            front.handler(b -> forward(swallow, () -> back.write(b)));
-                            back.handler(b -> forward(swallow, () -> front.write(b)));
-                            front.resume();
-                          });
-                });
+            .connectHandler(front -> {
+              front.pause();
+              vertx
+                  .createNetClient()
+                  .connect(behind, "127.0.0.1")
+                  .onSuccess(back -> {
+                    front.handler(b -> forward(swallow, () -> back.write(b)));
+                    back.handler(b -> forward(swallow, () -> front.write(b)));
+                    front.resume();
+                  });
+            });
     await(relay.listen());
     vertx.setTimer(300, ignored -> swallow[0] = true);
     assertThat(call(relay.actualPort(), 60_000)).isEqualTo("OUTCOME_UNKNOWN");
@@ -190,11 +186,10 @@ final class GrpcNodeClientTest {
     HttpServer server =
         vertx
             .createHttpServer()
-            .requestHandler(
-                request -> {
-                  request.exceptionHandler(ignored -> {});
-                  handler.accept(request);
-                });
+            .requestHandler(request -> {
+              request.exceptionHandler(ignored -> {});
+              handler.accept(request);
+            });
     await(server.listen(0, host));
     return server.actualPort();
   }
@@ -204,17 +199,16 @@ final class GrpcNodeClientTest {
    */
   private String call(int port, long timeoutMs) throws Exception {
     Promise<String> promise = Promise.promise();
-    vertx.runOnContext(
-        ignored -> {
-          UpstreamOptions options = new UpstreamOptions("key", Optional.empty(), 1_000, 300);
-          GrpcNodeClient client =
-              new GrpcNodeClient(vertx, options, id -> port == 0 ? null : new HostPort(host, port));
-          client
-              .call("n1", Methods.DATA_WRITE, Buffer.buffer("hello"), timeoutMs)
-              .onComplete(
-                  answer -> promise.complete("OK " + answer),
-                  failure -> promise.complete(text((QuorateException) failure)));
-        });
+    vertx.runOnContext(ignored -> {
+      UpstreamOptions options = new UpstreamOptions("key", Optional.empty(), 1_000, 300);
+      GrpcNodeClient client =
+          new GrpcNodeClient(vertx, options, id -> port == 0 ? null : new HostPort(host, port));
+      client
+          .call("n1", Methods.DATA_WRITE, Buffer.buffer("hello"), timeoutMs)
+          .onComplete(
+              answer -> promise.complete("OK " + answer),
+              failure -> promise.complete(text((QuorateException) failure)));
+    });
     return await(promise.future());
   }
 

@@ -92,26 +92,22 @@ final class GrpcWatchTest {
     GrpcClient.client(vertx)
         .request(
             SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"), PublicMethods.WATCH.client())
-        .onSuccess(
-            call -> {
-              call.headers().set("authorization", token);
-              stream.call = call;
-              call.exceptionHandler(failure -> {});
-              call.response()
-                  .onSuccess(
-                      response -> {
-                        response.handler(stream.heard::add);
-                        response.endHandler(
-                            end -> {
-                              // A call that is refused at once has headers alone.
-                              String late = response.trailers().get("quorate-code");
-                              String code =
-                                  late != null ? late : response.headers().get("quorate-code");
-                              stream.heard.add(response.status().name() + " " + code);
-                            });
-                      });
-              ask.accept(call);
-            });
+        .onSuccess(call -> {
+          call.headers().set("authorization", token);
+          stream.call = call;
+          call.exceptionHandler(failure -> {});
+          call.response()
+              .onSuccess(response -> {
+                response.handler(stream.heard::add);
+                response.endHandler(end -> {
+                  // A call that is refused at once has headers alone.
+                  String late = response.trailers().get("quorate-code");
+                  String code = late != null ? late : response.headers().get("quorate-code");
+                  stream.heard.add(response.status().name() + " " + code);
+                });
+              });
+          ask.accept(call);
+        });
   }
 
   private Stream open(WatchRequest.Builder request) {

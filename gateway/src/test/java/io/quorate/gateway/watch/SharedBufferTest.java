@@ -13,11 +13,10 @@ final class SharedBufferTest {
   private final List<Buffer> made = new ArrayList<>();
 
   private Buffer get() {
-    return shared.get(
-        () -> {
-          made.add(Buffer.buffer("some bytes"));
-          return made.get(0);
-        });
+    return shared.get(() -> {
+      made.add(Buffer.buffer("some bytes"));
+      return made.get(0);
+    });
   }
 
   @Test

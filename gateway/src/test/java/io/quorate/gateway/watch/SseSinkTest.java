@@ -67,18 +67,17 @@ final class SseSinkTest {
         await(
                 vertx
                     .createHttpServer()
-                    .requestHandler(
-                        request -> {
-                          if (over.isEmpty()) {
-                            SseSink sink = new SseSink(new Exchange(request, "id"), budget.of(1));
-                            over.add(sink);
-                            sink.begin(BEGIN, () -> {});
-                            sink.end(new QuorateException(ErrorCode.UNAVAILABLE, "over"), BEGIN);
-                          } else {
-                            over.get(0).cut();
-                            request.response().end("here");
-                          }
-                        })
+                    .requestHandler(request -> {
+                      if (over.isEmpty()) {
+                        SseSink sink = new SseSink(new Exchange(request, "id"), budget.of(1));
+                        over.add(sink);
+                        sink.begin(BEGIN, () -> {});
+                        sink.end(new QuorateException(ErrorCode.UNAVAILABLE, "over"), BEGIN);
+                      } else {
+                        over.get(0).cut();
+                        request.response().end("here");
+                      }
+                    })
                     .listen(0, "127.0.0.1"))
             .actualPort();
     HttpClient client = vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(1));
@@ -122,13 +121,12 @@ final class SseSinkTest {
 
   private void read(String path, HttpClientResponse answer) {
     answer.exceptionHandler(gone -> told.add(path + "is over"));
-    answer.handler(
-        bytes -> {
-          told.add(path + bytes);
-          if (path.equals(STALLED)) {
-            answer.pause();
-          }
-        });
+    answer.handler(bytes -> {
+      told.add(path + bytes);
+      if (path.equals(STALLED)) {
+        answer.pause();
+      }
+    });
   }
 
   private String next() throws InterruptedException {

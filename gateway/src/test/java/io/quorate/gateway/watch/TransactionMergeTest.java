@@ -42,9 +42,8 @@ final class TransactionMergeTest {
     return new ReadResult.Changed(
         writes.size() == size ? writes.get(size - 1).revision() : 1_000,
         writes.stream()
-            .map(
-                write ->
-                    new Change(write.key().getBytes(UTF_8), write.revision(), null, null, false))
+            .map(write ->
+                new Change(write.key().getBytes(UTF_8), write.revision(), null, null, false))
             .toList(),
         writes.stream()
             .filter(write -> write.id() != 0)
@@ -74,11 +73,10 @@ final class TransactionMergeTest {
 
   private static List<String> keys(List<RevisionChanges> events) {
     return events.stream()
-        .map(
-            event ->
-                event.changes().stream()
-                    .map(change -> new String(change.key(), UTF_8))
-                    .collect(Collectors.joining()))
+        .map(event ->
+            event.changes().stream()
+                .map(change -> new String(change.key(), UTF_8))
+                .collect(Collectors.joining()))
         .toList();
   }
 

@@ -113,12 +113,11 @@ final class WatchRouteTest {
       assertThat(unread.status()).isEqualTo(400);
     }
     edge.cluster().raiseTo(FormatLevel.TRANSACTIONS);
-    Eventually.until(
-        () -> {
-          try (EventStream probe = watch("?transactions=true")) {
-            return probe.status() == 200;
-          }
-        });
+    Eventually.until(() -> {
+      try (EventStream probe = watch("?transactions=true")) {
+        return probe.status() == 200;
+      }
+    });
     try (EventStream plain = open("?key=%7Bt%7Da");
         EventStream whole = open("?key=%7Bt%7Da&transactions=true")) {
       String start = whole.lastId();
@@ -140,13 +139,12 @@ final class WatchRouteTest {
   private static List<String> parts(EventStream stream, int count) {
     return Stream.generate(stream::change)
         .limit(count)
-        .map(
-            event ->
-                "%s/%s %s"
-                    .formatted(
-                        event.data().getLong("transaction_id"),
-                        event.data().getInteger("parts"),
-                        event.changes()))
+        .map(event ->
+            "%s/%s %s"
+                .formatted(
+                    event.data().getLong("transaction_id"),
+                    event.data().getInteger("parts"),
+                    event.changes()))
         .toList();
   }
 

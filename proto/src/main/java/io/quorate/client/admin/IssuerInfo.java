@@ -82,12 +82,9 @@ public record IssuerInfo(
 
     private static Stream<Grant> singleRoles(List<Grant> grants) {
       return grants.stream()
-          .flatMap(
-              grant ->
-                  grant.roles.stream()
-                      .map(
-                          role ->
-                              new Grant(grant.claim, grant.value, grant.tenant, List.of(role))));
+          .flatMap(grant ->
+              grant.roles.stream()
+                  .map(role -> new Grant(grant.claim, grant.value, grant.tenant, List.of(role))));
     }
   }
 }

@@ -83,12 +83,11 @@ public record TenantDefinition(
 
   private static void requireUnique(String kind, Stream<String> names) {
     Set<String> seen = new HashSet<>();
-    names.forEach(
-        name -> {
-          if (!seen.add(name)) {
-            throw QuorateException.invalid(kind + " " + name + " is listed twice");
-          }
-        });
+    names.forEach(name -> {
+      if (!seen.add(name)) {
+        throw QuorateException.invalid(kind + " " + name + " is listed twice");
+      }
+    });
   }
 
   /** A backup schedule, with the members of {@link BackupRequests.ScheduleBackups}. */

@@ -31,9 +31,8 @@ public final class OperationLevel {
             && transact
                 .txn()
                 .allCompares()
-                .anyMatch(
-                    compare ->
-                        compare instanceof Compare.OfCounter || compare instanceof Compare.OfKeys));
+                .anyMatch(compare ->
+                    compare instanceof Compare.OfCounter || compare instanceof Compare.OfKeys));
   }
 
   /**

@@ -36,13 +36,12 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
   /** The steps of both branches, and those of nested transactions. */
   public Stream<TxnStep> steps() {
     return Stream.concat(success.stream(), failure.stream())
-        .mapMulti(
-            (step, all) -> {
-              all.accept(step);
-              if (step instanceof TxnStep.Nested nested) {
-                nested.txn().steps().forEach(all);
-              }
-            });
+        .mapMulti((step, all) -> {
+          all.accept(step);
+          if (step instanceof TxnStep.Nested nested) {
+            nested.txn().steps().forEach(all);
+          }
+        });
   }
 
   /** Its comparisons, and those of nested transactions. */

@@ -22,12 +22,11 @@ public final class Candidates {
   /** Applies a put of a key. */
   public void put(Entry entry) {
     Candidate.of(name, entry)
-        .ifPresent(
-            place -> {
-              leave(place.leaseId());
-              byLease.put(place.leaseId(), place);
-              inOrder.add(place);
-            });
+        .ifPresent(place -> {
+          leave(place.leaseId());
+          byLease.put(place.leaseId(), place);
+          inOrder.add(place);
+        });
   }
 
   /** Applies the deletion of a key. */

@@ -369,11 +369,10 @@ public final class LiveCredentials {
     inUse = next;
     state = stateOf(credentials);
     certificate = credentials.certificate();
-    servers.forEach(
-        (server, options) ->
-            server
-                .updateSSLOptions(options, true)
-                .onFailure(e -> log.error("a server's TLS sessions did not end", e)));
+    servers.forEach((server, options) ->
+        server
+            .updateSSLOptions(options, true)
+            .onFailure(e -> log.error("a server's TLS sessions did not end", e)));
     log.info("a new certificate is in use until {}", state.expiry());
     return true;
   }

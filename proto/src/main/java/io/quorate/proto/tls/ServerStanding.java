@@ -19,9 +19,8 @@ record ServerStanding(Optional<ClusterCertificate> identity, Optional<String> re
         ClusterCertificate.ofSubject(credentials.certificate().getSubjectX500Principal().getName());
     return credentials
         .trust()
-        .map(
-            trust ->
-                new ServerStanding(identity, rejection(credentials, trust, isNode(identity), now)))
+        .map(trust ->
+            new ServerStanding(identity, rejection(credentials, trust, isNode(identity), now)))
         .orElse(new ServerStanding(Optional.empty(), Optional.empty()));
   }
 

@@ -130,14 +130,13 @@ public final class TlsProviderChoice {
     var unused =
         handshake
             .handshakeFuture()
-            .addListener(
-                ended -> {
-                  if (ended.isSuccess()) {
-                    succeeded(handshake, host, isBoringSsl);
-                  } else if (isBoringSsl && isUnsupported(ended.cause())) {
-                    suspect(host);
-                  }
-                });
+            .addListener(ended -> {
+              if (ended.isSuccess()) {
+                succeeded(handshake, host, isBoringSsl);
+              } else if (isBoringSsl && isUnsupported(ended.cause())) {
+                suspect(host);
+              }
+            });
   }
 
   private void succeeded(SslHandler handshake, String host, boolean isBoringSsl) {

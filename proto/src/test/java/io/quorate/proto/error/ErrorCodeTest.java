@@ -63,14 +63,13 @@ class ErrorCodeTest {
     List<String> ours =
         Arrays.stream(ErrorCode.values())
             .sorted(Comparator.comparing(ErrorCode::code))
-            .map(
-                code ->
-                    String.join(
-                        " ",
-                        code.code(),
-                        Integer.toString(code.httpStatus()),
-                        GRPC.get(code.grpcStatus()),
-                        code.retryable() ? "yes" : "no"))
+            .map(code ->
+                String.join(
+                    " ",
+                    code.code(),
+                    Integer.toString(code.httpStatus()),
+                    GRPC.get(code.grpcStatus()),
+                    code.retryable() ? "yes" : "no"))
             .toList();
     assertThat(documented).isEqualTo(ours);
   }

@@ -38,12 +38,11 @@ final class ProbedClientTest {
     int port =
         vertx
             .createNetServer()
-            .connectHandler(
-                socket ->
-                    socket
-                        .handler(ignored -> {})
-                        .exceptionHandler(reset -> {})
-                        .closeHandler(closed::complete))
+            .connectHandler(socket ->
+                socket
+                    .handler(ignored -> {})
+                    .exceptionHandler(reset -> {})
+                    .closeHandler(closed::complete))
             .listen(0, "127.0.0.1")
             .await()
             .actualPort();
@@ -80,30 +79,27 @@ final class ProbedClientTest {
     int port =
         vertx
             .createHttpServer()
-            .requestHandler(
-                request -> {
-                  held.add(request);
-                  if (held.size() == 2) {
-                    held.forEach(each -> each.response().end());
-                  }
-                })
+            .requestHandler(request -> {
+              held.add(request);
+              if (held.size() == 2) {
+                held.forEach(each -> each.response().end());
+              }
+            })
             .listen(0, "127.0.0.1")
             .await()
             .actualPort();
     HttpClient client = new ProbedClient(vertx, NodeConnections.options(20_000), 20_000);
     CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    vertx.runOnContext(
-        now -> {
-          for (int i = 0; i < 2; i++) {
-            client
-                .request(HttpMethod.GET, port, "127.0.0.1", "/")
-                .compose(HttpClientRequest::send)
-                .onSuccess(
-                    first ->
-                        failWrite(first.request().connection().closeHandler(closed::complete)));
-          }
-        });
+    vertx.runOnContext(now -> {
+      for (int i = 0; i < 2; i++) {
+        client
+            .request(HttpMethod.GET, port, "127.0.0.1", "/")
+            .compose(HttpClientRequest::send)
+            .onSuccess(
+                first -> failWrite(first.request().connection().closeHandler(closed::complete)));
+      }
+    });
 
     assertThat(closed).succeedsWithin(Duration.ofSeconds(20));
     assertThat(unhandled).isEmpty();

@@ -111,10 +111,9 @@ class ShardsTest {
     int shard = Shards.shardOfRange(start, end, 16);
     if (shard >= 0) {
       assertThat(keys)
-          .filteredOn(
-              key ->
-                  Arrays.compareUnsigned(key, start) >= 0
-                      && (end.length == 0 || Arrays.compareUnsigned(key, end) < 0))
+          .filteredOn(key ->
+              Arrays.compareUnsigned(key, start) >= 0
+                  && (end.length == 0 || Arrays.compareUnsigned(key, end) < 0))
           .allMatch(key -> Shards.shardOf(key, 16) == shard);
     }
     return shard >= 0;

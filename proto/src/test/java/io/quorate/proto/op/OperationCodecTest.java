@@ -183,12 +183,11 @@ class OperationCodecTest {
   @Test
   void whatIsWrittenIsRead() {
     samples()
-        .forEach(
-            (name, operation) ->
-                assertThat(read(write(operation)))
-                    .as(name)
-                    .usingRecursiveComparison()
-                    .isEqualTo(operation));
+        .forEach((name, operation) ->
+            assertThat(read(write(operation)))
+                .as(name)
+                .usingRecursiveComparison()
+                .isEqualTo(operation));
   }
 
   @Test

@@ -295,16 +295,15 @@ class LiveCredentialsTest {
     HttpServer server =
         vertx
             .createHttpServer(options)
-            .requestHandler(
-                request ->
-                    request
-                        .response()
-                        .end(
-                            request.version()
-                                + " "
-                                + request.sslSession().getProtocol()
-                                + " "
-                                + ClusterCertificate.ofPeer(request.sslSession())));
+            .requestHandler(request ->
+                request
+                    .response()
+                    .end(
+                        request.version()
+                            + " "
+                            + request.sslSession().getProtocol()
+                            + " "
+                            + ClusterCertificate.ofPeer(request.sslSession())));
     int port = await(server.listen(0, "0.0.0.0")).actualPort();
     credentials.follow(server, options);
     return port;

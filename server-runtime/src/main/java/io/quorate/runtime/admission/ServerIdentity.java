@@ -21,13 +21,12 @@ record ServerIdentity(ClusterCertificate subject, ByteString keyDigest) {
   /** Verifies a signature. Empty unless the certificate is that of a node or a gateway. */
   static Optional<ServerIdentity> of(X509Certificate certificate) {
     return ClusterCertificate.ofSubject(certificate.getSubjectX500Principal().getName())
-        .map(
-            subject ->
-                new ServerIdentity(
-                    subject,
-                    MachineProofs.machineKey(certificate)
-                        .map(MachineTokens::digest)
-                        .orElse(ByteString.EMPTY)));
+        .map(subject ->
+            new ServerIdentity(
+                subject,
+                MachineProofs.machineKey(certificate)
+                    .map(MachineTokens::digest)
+                    .orElse(ByteString.EMPTY)));
   }
 
   @Override

@@ -142,38 +142,32 @@ public final class ClockPoll {
     List<CompletableFuture<Optional<VoterReading>>> replies = all.stream().map(this::read).toList();
     round =
         CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-            .thenApply(
-                done -> {
-                  List<VoterReading> readings =
-                      replies.stream().flatMap(one -> one.join().stream()).toList();
-                  clock.observe(readings.stream().map(VoterReading::offset).toList(), all.size());
-                  return readings;
-                })
-            .exceptionally(
-                error -> {
-                  LOG.error("readings of the clocks not used, retrying", error);
-                  return List.of();
-                });
+            .thenApply(done -> {
+              List<VoterReading> readings =
+                  replies.stream().flatMap(one -> one.join().stream()).toList();
+              clock.observe(readings.stream().map(VoterReading::offset).toList(), all.size());
+              return readings;
+            })
+            .exceptionally(error -> {
+              LOG.error("readings of the clocks not used, retrying", error);
+              return List.of();
+            });
   }
 
   private CompletableFuture<Optional<VoterReading>> read(String voter) {
     long sentMs = clock.monotonicMs();
     return nodes
         .status(voter, REQUEST, TIMEOUT_MS)
-        .thenApply(
-            reply ->
-                Optional.of(reply)
-                    .filter(status -> status.getTimeMs() != 0 && status.getNodeId().equals(voter))
-                    .map(
-                        status ->
-                            new VoterReading(
-                                status,
-                                ClockOffset.of(status.getTimeMs(), sentMs, clock.monotonicMs()))))
-        .exceptionally(
-            error -> {
-              LOG.debug("clock not read node={}", voter, error);
-              return Optional.empty();
-            })
+        .thenApply(reply ->
+            Optional.of(reply)
+                .filter(status -> status.getTimeMs() != 0 && status.getNodeId().equals(voter))
+                .map(status ->
+                    new VoterReading(
+                        status, ClockOffset.of(status.getTimeMs(), sentMs, clock.monotonicMs()))))
+        .exceptionally(error -> {
+          LOG.debug("clock not read node={}", voter, error);
+          return Optional.empty();
+        })
         .toCompletableFuture();
   }
 }

@@ -98,11 +98,9 @@ final class FormerTimes {
   Stream<ClusterClock.Saved> save(long monotonicMs) {
     return times.stream()
         .filter(time -> !time.isRefuted())
-        .map(
-            time ->
-                new ClusterClock.Saved(
-                    monotonicMs + time.offset().leastMs(),
-                    Math.max(0, time.untilMs() - monotonicMs)));
+        .map(time ->
+            new ClusterClock.Saved(
+                monotonicMs + time.offset().leastMs(), Math.max(0, time.untilMs() - monotonicMs)));
   }
 
   void load(ClusterClock.Saved saved, long monotonicMs) {

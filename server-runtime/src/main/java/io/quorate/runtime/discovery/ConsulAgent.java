@@ -42,14 +42,12 @@ record ConsulAgent(URI url, Optional<Path> tokenFile, Optional<Path> ca) {
     return vertx
         .executeBlocking(() -> request(pathAndQuery), false)
         .compose(request -> client(vertx).request(request))
-        .compose(
-            call ->
-                call.send()
-                    .compose(
-                        response ->
-                            body(response).map(body -> new Response(body, isFiltered(response))))
-                    .timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .onFailure(error -> call.reset()));
+        .compose(call ->
+            call.send()
+                .compose(response ->
+                    body(response).map(body -> new Response(body, isFiltered(response))))
+                .timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .onFailure(error -> call.reset()));
   }
 
   /** The caller's context keeps one client, since a waiting server makes a lookup every second. */
@@ -100,26 +98,24 @@ record ConsulAgent(URI url, Optional<Path> tokenFile, Optional<Path> ca) {
     Promise<Buffer> whole = Promise.promise();
     Buffer body = Buffer.buffer();
     response.exceptionHandler(whole::tryFail);
-    response.handler(
-        chunk -> {
-          if (body.length() + chunk.length() > MAX_RESPONSE_BYTES) {
-            whole.tryFail("Consul's response has more than " + MAX_RESPONSE_BYTES + " bytes");
-          } else {
-            body.appendBuffer(chunk);
-          }
-        });
-    response.endHandler(
-        end -> {
-          if (response.statusCode() == 200) {
-            whole.tryComplete(body);
-          } else {
-            whole.tryFail(
-                "Consul responded with %s: %s"
-                    .formatted(
-                        response.statusCode(),
-                        body.getString(0, Math.min(body.length(), MAX_ERROR_BYTES))));
-          }
-        });
+    response.handler(chunk -> {
+      if (body.length() + chunk.length() > MAX_RESPONSE_BYTES) {
+        whole.tryFail("Consul's response has more than " + MAX_RESPONSE_BYTES + " bytes");
+      } else {
+        body.appendBuffer(chunk);
+      }
+    });
+    response.endHandler(end -> {
+      if (response.statusCode() == 200) {
+        whole.tryComplete(body);
+      } else {
+        whole.tryFail(
+            "Consul responded with %s: %s"
+                .formatted(
+                    response.statusCode(),
+                    body.getString(0, Math.min(body.length(), MAX_ERROR_BYTES))));
+      }
+    });
     return whole.future();
   }
 }

@@ -38,15 +38,14 @@ record ConsulService(String name, Optional<String> tag, ConsulAgent agent, boole
   private Future<List<HostPort>> lookUpStale(Vertx vertx, String path, Throwable error) {
     return agent
         .get(vertx, path)
-        .transform(
-            stale ->
-                stale.failed() || addresses(stale.result().body()).isEmpty()
-                    ? Future.failedFuture(error)
-                    : complete(
-                        stale.result(),
-                        mustBeCurrent
-                            ? Optional.of("its answer may be stale: " + SourceAnswer.reason(error))
-                            : Optional.empty()));
+        .transform(stale ->
+            stale.failed() || addresses(stale.result().body()).isEmpty()
+                ? Future.failedFuture(error)
+                : complete(
+                    stale.result(),
+                    mustBeCurrent
+                        ? Optional.of("its answer may be stale: " + SourceAnswer.reason(error))
+                        : Optional.empty()));
   }
 
   private Future<List<HostPort>> complete(ConsulAgent.Response response, Optional<String> doubt) {

@@ -36,13 +36,12 @@ public final class Discovery {
   /** Returns answers that are at most a second old. The future never fails. */
   public Future<List<SourceAnswer>> lookUp() {
     Promise<List<SourceAnswer>> answers = Promise.promise();
-    context.runOnContext(
-        ignored -> {
-          sources.forEach(CachedSource::refresh);
-          Future.all(sources.stream().map(source -> source.lookup).toList())
-              .map(all -> all.<SourceAnswer>list())
-              .onComplete(answers);
-        });
+    context.runOnContext(ignored -> {
+      sources.forEach(CachedSource::refresh);
+      Future.all(sources.stream().map(source -> source.lookup).toList())
+          .map(all -> all.<SourceAnswer>list())
+          .onComplete(answers);
+    });
     return answers.future();
   }
 

@@ -28,14 +28,11 @@ public record DiscoveryReport(List<SourceAnswer> answers, List<ProbedAddress> no
   public static DiscoveryReport collect(
       Vertx vertx, List<NodeSource> sources, ProbedAddress.StatusCall call) {
     Promise<DiscoveryReport> report = Promise.promise();
-    vertx.runOnContext(
-        ignored ->
-            Future.all(
-                    sources.stream()
-                        .map(source -> SourceAnswer.initial(source).next(vertx))
-                        .toList())
-                .compose(all -> probe(all.list(), call))
-                .onComplete(report));
+    vertx.runOnContext(ignored ->
+        Future.all(
+                sources.stream().map(source -> SourceAnswer.initial(source).next(vertx)).toList())
+            .compose(all -> probe(all.list(), call))
+            .onComplete(report));
     return report.future().toCompletionStage().toCompletableFuture().join();
   }
 
@@ -57,11 +54,9 @@ public record DiscoveryReport(List<SourceAnswer> answers, List<ProbedAddress> no
     for (SourceAnswer answer : answers) {
       nodes.stream()
           .filter(node -> answer.addresses().contains(node.address()))
-          .forEach(
-              node ->
-                  rows.add(
-                      List.of(
-                          answer.source().toString(), node.address().toString(), node.state())));
+          .forEach(node ->
+              rows.add(
+                  List.of(answer.source().toString(), node.address().toString(), node.state())));
     }
     String format = "%-" + width(rows, 0) + "s  %-" + width(rows, 1) + "s  %s%n";
     rows.forEach(row -> out.printf(format, row.toArray()));

@@ -89,16 +89,15 @@ record NameServers(List<HostPort> configured) {
   private static Future<List<String>> ofBothFamilies(
       Future<List<String>> v4, Future<List<String>> v6) {
     return Future.join(v4, v6)
-        .transform(
-            both -> {
-              // Some servers fail the query for a type that the name does not have.
-              List<String> found =
-                  Stream.of(v4, v6)
-                      .filter(Future::succeeded)
-                      .flatMap(one -> one.result().stream())
-                      .toList();
-              return found.isEmpty() ? v4 : Future.succeededFuture(found);
-            });
+        .transform(both -> {
+          // Some servers fail the query for a type that the name does not have.
+          List<String> found =
+              Stream.of(v4, v6)
+                  .filter(Future::succeeded)
+                  .flatMap(one -> one.result().stream())
+                  .toList();
+          return found.isEmpty() ? v4 : Future.succeededFuture(found);
+        });
   }
 
   private <T> Future<List<T>> query(
@@ -106,12 +105,11 @@ record NameServers(List<HostPort> configured) {
     Future<List<T>> records = Future.succeededFuture(List.of());
     for (HostPort server : configured.isEmpty() ? ofSystem() : configured) {
       records =
-          records.transform(
-              last ->
-                  last.succeeded() && !last.result().isEmpty()
-                      ? Future.succeededFuture(last.result())
-                      : queryAt(vertx, server, udp)
-                          .compose(some -> complete(vertx, server, some, tcp)));
+          records.transform(last ->
+              last.succeeded() && !last.result().isEmpty()
+                  ? Future.succeededFuture(last.result())
+                  : queryAt(vertx, server, udp)
+                      .compose(some -> complete(vertx, server, some, tcp)));
     }
     return records;
   }
@@ -123,10 +121,8 @@ record NameServers(List<HostPort> configured) {
     }
     return tcp.send(vertx, server)
         .map(all -> Stream.concat(some.stream(), all.stream()).distinct().toList())
-        .onFailure(
-            error ->
-                LOG.debug(
-                    "DNS query over TCP failed, using the UDP answer server={}", server, error))
+        .onFailure(error ->
+            LOG.debug("DNS query over TCP failed, using the UDP answer server={}", server, error))
         .otherwise(some);
   }
 

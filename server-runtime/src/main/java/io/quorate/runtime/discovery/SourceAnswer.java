@@ -27,10 +27,9 @@ public record SourceAnswer(NodeSource source, List<HostPort> addresses, Optional
     return Future.succeededFuture(vertx)
         .compose(source::lookUp)
         .map(this::found)
-        .otherwise(
-            error ->
-                (error instanceof DoubtfulAnswer some ? found(some.addresses()) : this)
-                    .failed(reason(error)));
+        .otherwise(error ->
+            (error instanceof DoubtfulAnswer some ? found(some.addresses()) : this)
+                .failed(reason(error)));
   }
 
   private SourceAnswer found(List<HostPort> found) {
@@ -59,8 +58,7 @@ public record SourceAnswer(NodeSource source, List<HostPort> addresses, Optional
   public Optional<String> problem() {
     return failure
         .map(why -> "the lookup of " + source + " failed: " + why)
-        .or(
-            () ->
-                addresses.isEmpty() ? Optional.of(source + " has no addresses") : Optional.empty());
+        .or(() ->
+            addresses.isEmpty() ? Optional.of(source + " has no addresses") : Optional.empty());
   }
 }

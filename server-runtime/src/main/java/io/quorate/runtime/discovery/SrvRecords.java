@@ -13,18 +13,17 @@ record SrvRecords(String name, NameServers servers) implements NodeSource {
   public Future<List<HostPort>> lookUp(Vertx vertx) {
     return servers
         .services(vertx, name)
-        .compose(
-            records -> {
-              List<Future<HostPort>> targets =
-                  records.stream()
-                      // RFC 2782: a target of "." means that the service is not available.
-                      .filter(srv -> srv.port() > 0 && !srv.target().isEmpty())
-                      .map(srv -> new HostPort(srv.target(), srv.port()))
-                      .limit(SourceAnswer.MAX_ADDRESSES + 1)
-                      .map(target -> resolve(vertx, target))
-                      .toList();
-              return Future.all(targets).map(all -> all.<HostPort>list());
-            });
+        .compose(records -> {
+          List<Future<HostPort>> targets =
+              records.stream()
+                  // RFC 2782: a target of "." means that the service is not available.
+                  .filter(srv -> srv.port() > 0 && !srv.target().isEmpty())
+                  .map(srv -> new HostPort(srv.target(), srv.port()))
+                  .limit(SourceAnswer.MAX_ADDRESSES + 1)
+                  .map(target -> resolve(vertx, target))
+                  .toList();
+          return Future.all(targets).map(all -> all.<HostPort>list());
+        });
   }
 
   /**

@@ -48,16 +48,15 @@ record TcpDnsQuery<T>(String name, DnsRecordType type, Function<ByteBuf, T> deco
     Promise<List<T>> records = Promise.promise();
     socket.exceptionHandler(records::tryFail);
     socket.closeHandler(closed -> records.tryFail("the server has closed the connection"));
-    socket.handler(
-        bytes -> {
-          try {
-            if (codec.writeInbound(Unpooled.wrappedBuffer(bytes.getBytes()))) {
-              records.tryComplete(decode(codec.readInbound()));
-            }
-          } catch (RuntimeException malformed) {
-            records.tryFail(malformed);
-          }
-        });
+    socket.handler(bytes -> {
+      try {
+        if (codec.writeInbound(Unpooled.wrappedBuffer(bytes.getBytes()))) {
+          records.tryComplete(decode(codec.readInbound()));
+        }
+      } catch (RuntimeException malformed) {
+        records.tryFail(malformed);
+      }
+    });
     return socket
         .write(encode(codec))
         .compose(written -> records.future())

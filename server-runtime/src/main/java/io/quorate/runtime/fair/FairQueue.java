@@ -182,14 +182,13 @@ public final class FairQueue<T> {
     Iterator<Line<T>> each = turns.iterator();
     while (each.hasNext()) {
       Line<T> line = each.next();
-      line.items.removeIf(
-          item -> {
-            boolean isGone = test.test(item);
-            if (isGone) {
-              count(line, item, -1);
-            }
-            return isGone;
-          });
+      line.items.removeIf(item -> {
+        boolean isGone = test.test(item);
+        if (isGone) {
+          count(line, item, -1);
+        }
+        return isGone;
+      });
       if (line.items.isEmpty()) {
         each.remove();
         forget(line);

@@ -89,15 +89,14 @@ final class AcceptQueue<C extends AcceptQueue.Accepted> {
   synchronized void rejectIf(Predicate<C> isOrphan) {
     bySource
         .values()
-        .removeIf(
-            queue -> {
-              if (!isOrphan.test(queue.getFirst().connection())) {
-                return false;
-              }
-              waiting -= queue.size();
-              queue.forEach(orphan -> orphan.connection().reject());
-              return true;
-            });
+        .removeIf(queue -> {
+          if (!isOrphan.test(queue.getFirst().connection())) {
+            return false;
+          }
+          waiting -= queue.size();
+          queue.forEach(orphan -> orphan.connection().reject());
+          return true;
+        });
   }
 
   synchronized int waiting() {

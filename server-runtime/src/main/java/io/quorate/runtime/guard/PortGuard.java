@@ -152,25 +152,22 @@ public final class PortGuard {
   public Future<HttpServer> listen(
       HttpServer server, Handler<HttpConnection> connections, Handler<HttpServerRequest> requests) {
     return server
-        .connectionHandler(
-            connection -> {
-              if (attach(connection)) {
-                connections.handle(connection);
-              }
-            })
+        .connectionHandler(connection -> {
+          if (attach(connection)) {
+            connections.handle(connection);
+          }
+        })
         .requestHandler(
             request -> GuardedConnection.of(request.connection()).dispatch(request, requests))
         .listen()
-        .compose(
-            bound -> {
-              // Netty activates a handler that another thread adds only later.
-              Channel listening = NettyChannels.listening(bound);
-              return Future.fromCompletionStage(
-                      CompletableFuture.runAsync(
-                          () -> guardAccepted(listening), listening.eventLoop()),
-                      Vertx.currentContext())
-                  .map(bound);
-            });
+        .compose(bound -> {
+          // Netty activates a handler that another thread adds only later.
+          Channel listening = NettyChannels.listening(bound);
+          return Future.fromCompletionStage(
+                  CompletableFuture.runAsync(() -> guardAccepted(listening), listening.eventLoop()),
+                  Vertx.currentContext())
+              .map(bound);
+        });
   }
 
   /** Reports an I/O error while binding an address as a failure of the setting {@code key}. */

@@ -58,12 +58,11 @@ record LinkCheck(HttpClient client, String clusterKey) {
   }
 
   private Future<HttpClientResponse> send(Future<HttpClientRequest> opening) {
-    return opening.compose(
-        request ->
-            request
-                .exceptionHandler(ignored -> {}) // The response future reports the failure too.
-                .putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE)
-                .putHeader("quorate-cluster-key", clusterKey)
-                .send());
+    return opening.compose(request ->
+        request
+            .exceptionHandler(ignored -> {}) // The response future reports the failure too.
+            .putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE)
+            .putHeader("quorate-cluster-key", clusterKey)
+            .send());
   }
 }

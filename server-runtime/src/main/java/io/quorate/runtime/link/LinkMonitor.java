@@ -152,10 +152,9 @@ public final class LinkMonitor implements Relays {
   public List<String> problems() {
     List<String> problems = new ArrayList<>();
     brokenLinks()
-        .forEach(
-            (node, relay) ->
-                problems.add(
-                    "the link to %s is broken, and calls go through %s".formatted(node, relay)));
+        .forEach((node, relay) ->
+            problems.add(
+                "the link to %s is broken, and calls go through %s".formatted(node, relay)));
     unreachable()
         .forEach(
             node -> problems.add(node + " responds neither directly nor through another node"));
@@ -175,9 +174,8 @@ public final class LinkMonitor implements Relays {
         disconnect(link);
       }
     }
-    listed.forEach(
-        (address, nodeId) ->
-            check(links.computeIfAbsent(address, added -> new NodeLink(nodeId, address))));
+    listed.forEach((address, nodeId) ->
+        check(links.computeIfAbsent(address, added -> new NodeLink(nodeId, address))));
   }
 
   private void check(NodeLink link) {
@@ -225,12 +223,8 @@ public final class LinkMonitor implements Relays {
     Promise<@Nullable NodeLink> first = Promise.promise();
     List<Future<NodeLink>> checks =
         candidates.stream()
-            .map(
-                relay ->
-                    check
-                        .through(relay.address, link.address)
-                        .map(relay)
-                        .onSuccess(first::tryComplete))
+            .map(relay ->
+                check.through(relay.address, link.address).map(relay).onSuccess(first::tryComplete))
             .toList();
     Future.join(checks).onComplete(all -> first.tryComplete());
     first.future().onSuccess(relay -> checked(link, relay));

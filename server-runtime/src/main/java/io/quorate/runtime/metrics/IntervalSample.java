@@ -137,13 +137,12 @@ public final class IntervalSample {
   /** Returns the rows as a message, without a time. */
   public MetricsSample.Builder toMessage() {
     MetricsSample.Builder message = MetricsSample.newBuilder().setOmitsTraffic(omitsTraffic);
-    rows.forEach(
-        (key, values) -> {
-          MetricsSample.Row.Builder row = message.addRowsBuilder().setKey(key);
-          for (float value : values) {
-            row.addValues(value);
-          }
-        });
+    rows.forEach((key, values) -> {
+      MetricsSample.Row.Builder row = message.addRowsBuilder().setKey(key);
+      for (float value : values) {
+        row.addValues(value);
+      }
+    });
     return message;
   }
 }

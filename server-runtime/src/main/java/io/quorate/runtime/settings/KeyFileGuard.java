@@ -64,11 +64,10 @@ public final class KeyFileGuard {
     add(() -> masterKeys, need);
     config.alsoReject(() -> problem);
     config.afterReload(this::review);
-    config.beforeReload(
-        next -> {
-          masterKeys.refresh();
-          requireUnneeded(masterKeys, masterKeys.dropped(), need);
-        });
+    config.beforeReload(next -> {
+      masterKeys.refresh();
+      requireUnneeded(masterKeys, masterKeys.dropped(), need);
+    });
   }
 
   /** Adds a use of keys. Its owner checks reloads, which can also change where the keys are. */
@@ -79,10 +78,9 @@ public final class KeyFileGuard {
   private static Optional<String> neededBySigningKeys(
       Optional<CatalogView> catalog, List<String> keyIds) {
     return catalog
-        .orElseThrow(
-            () ->
-                ConfigException.unavailable(
-                    "the server has no catalog yet, whose signing keys may need them", null))
+        .orElseThrow(() ->
+            ConfigException.unavailable(
+                "the server has no catalog yet, whose signing keys may need them", null))
         .getSigningKeysList()
         .stream()
         .flatMap(key -> MasterKeys.keyIdOf(key.getSealedPrivateKey().toByteArray()).stream())

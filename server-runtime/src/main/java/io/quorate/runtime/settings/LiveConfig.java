@@ -68,20 +68,16 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
       List<Setting> schema,
       Function<Settings, T> type) {
     SettingsFile file = new SettingsFile(path, environment, schema);
-    return new LiveConfig<T>(
-        (keys, check) ->
-            file.read(
-                keys,
-                settings -> {
-                  Loaded<T> loaded =
-                      new Loaded<>(
-                          type.apply(settings),
-                          settings.effective(),
-                          LogLevels.read(settings),
-                          keys);
-                  check.accept(loaded.config());
-                  return loaded;
-                }));
+    return new LiveConfig<T>((keys, check) ->
+        file.read(
+            keys,
+            settings -> {
+              Loaded<T> loaded =
+                  new Loaded<>(
+                      type.apply(settings), settings.effective(), LogLevels.read(settings), keys);
+              check.accept(loaded.config());
+              return loaded;
+            }));
   }
 
   /** A configuration without a file, in which a reload finds no change. */
@@ -138,15 +134,14 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
     SettingsReport.Builder report =
         SettingsReport.newBuilder().putAllSettings(now.config().settings());
     now.values()
-        .forEach(
-            (key, value) ->
-                report.putDefinitions(
-                    key,
-                    SettingsReport.Definition.newBuilder()
-                        .setInitial(value.setting().initial())
-                        .setReloadable(value.setting().isReloadable())
-                        .setMeaning(value.setting().meaning())
-                        .build()));
+        .forEach((key, value) ->
+            report.putDefinitions(
+                key,
+                SettingsReport.Definition.newBuilder()
+                    .setInitial(value.setting().initial())
+                    .setReloadable(value.setting().isReloadable())
+                    .setMeaning(value.setting().meaning())
+                    .build()));
     return report;
   }
 

@@ -68,11 +68,10 @@ final class LogLevels {
   void apply(Map<String, String> levels) {
     original.forEach(Logger::setLevel);
     original.clear();
-    levels.forEach(
-        (name, level) -> {
-          Logger logger = (Logger) LoggerFactory.getLogger(name);
-          original.put(logger, logger.getLevel());
-          logger.setLevel(Level.toLevel(level));
-        });
+    levels.forEach((name, level) -> {
+      Logger logger = (Logger) LoggerFactory.getLogger(name);
+      original.put(logger, logger.getLevel());
+      logger.setLevel(Level.toLevel(level));
+    });
   }
 }

@@ -130,17 +130,16 @@ public final class Settings {
 
   Map<String, Setting.Value> effective() {
     Map<String, Setting.Value> all = new LinkedHashMap<>();
-    schema.forEach(
-        (name, setting) -> {
-          if (name.endsWith(".*")) {
-            String section = name.substring(0, name.length() - 1);
-            values
-                .subMap(section, section + Character.MAX_VALUE)
-                .forEach((key, text) -> all.put(key, setting.value(text)));
-          } else {
-            text(name).ifPresent(text -> all.put(name, setting.value(text)));
-          }
-        });
+    schema.forEach((name, setting) -> {
+      if (name.endsWith(".*")) {
+        String section = name.substring(0, name.length() - 1);
+        values
+            .subMap(section, section + Character.MAX_VALUE)
+            .forEach((key, text) -> all.put(key, setting.value(text)));
+      } else {
+        text(name).ifPresent(text -> all.put(name, setting.value(text)));
+      }
+    });
     return all;
   }
 
@@ -189,12 +188,11 @@ public final class Settings {
   public SortedMap<String, HostPort> addresses(String section) {
     SortedMap<String, HostPort> addresses = new TreeMap<>();
     String prefix = section + ".";
-    values.forEach(
-        (key, text) -> {
-          if (key.startsWith(prefix)) {
-            addresses.put(key.substring(prefix.length()), address(key, text));
-          }
-        });
+    values.forEach((key, text) -> {
+      if (key.startsWith(prefix)) {
+        addresses.put(key.substring(prefix.length()), address(key, text));
+      }
+    });
     return addresses;
   }
 

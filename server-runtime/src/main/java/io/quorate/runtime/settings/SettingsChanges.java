@@ -21,27 +21,26 @@ record SettingsChanges(
         new SettingsChanges(new ArrayList<>(), new ArrayList<>(), new LinkedHashMap<>(running));
     Map<String, Setting.Value> either = new TreeMap<>(running);
     either.putAll(file);
-    either.forEach(
-        (key, any) -> {
-          Setting.Value before = running.get(key);
-          Setting.Value after = file.get(key);
-          if (Objects.equals(before, after)) {
-            return;
-          }
-          Change.Builder change = Change.newBuilder().setKey(key);
-          if (before != null) {
-            change.setBefore(before.toString());
-          }
-          if (after != null) {
-            change.setAfter(after.toString());
-          }
-          if (any.setting().isReloadable()) {
-            changes.applied.add(change.build());
-            changes.inForce.compute(key, (same, old) -> after);
-          } else {
-            changes.needsRestart.add(change.build());
-          }
-        });
+    either.forEach((key, any) -> {
+      Setting.Value before = running.get(key);
+      Setting.Value after = file.get(key);
+      if (Objects.equals(before, after)) {
+        return;
+      }
+      Change.Builder change = Change.newBuilder().setKey(key);
+      if (before != null) {
+        change.setBefore(before.toString());
+      }
+      if (after != null) {
+        change.setAfter(after.toString());
+      }
+      if (any.setting().isReloadable()) {
+        changes.applied.add(change.build());
+        changes.inForce.compute(key, (same, old) -> after);
+      } else {
+        changes.needsRestart.add(change.build());
+      }
+    });
     return changes;
   }
 

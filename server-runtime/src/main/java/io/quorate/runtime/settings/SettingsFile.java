@@ -119,66 +119,62 @@ final class SettingsFile {
     Map<String, String> keyByVariable = new TreeMap<>();
     schema.keySet().forEach(key -> keyByVariable.put(variable(key), key));
     new TreeMap<>(environment)
-        .forEach(
-            (name, text) -> {
-              String key = keyByVariable.get(name);
-              if (key != null) {
-                override(key, text);
-              } else if (name.startsWith(ENVIRONMENT_PREFIX) && !CLI_VARIABLES.contains(name)) {
-                LOG.warn("the environment variable {} stands for no key", name);
-              }
-            });
+        .forEach((name, text) -> {
+          String key = keyByVariable.get(name);
+          if (key != null) {
+            override(key, text);
+          } else if (name.startsWith(ENVIRONMENT_PREFIX) && !CLI_VARIABLES.contains(name)) {
+            LOG.warn("the environment variable {} stands for no key", name);
+          }
+        });
   }
 
   /** Earlier releases stored data and backups under the text that YAML's type inference gave. */
   private void warnOfRetypedText(Set<String> unquoted) {
-    values.forEach(
-        (key, value) -> {
-          Setting setting = schema.get(key);
-          if (setting != null && (!setting.isText() || setting.isSecret())) {
-            return;
-          }
-          // In a section with user-chosen names, such as peers, the name is the text.
-          String text = setting == null ? key.substring(key.indexOf('.') + 1) : value;
-          YamlText.retyped(text)
-              .filter(former -> unquoted.contains(text))
-              .ifPresent(
-                  former ->
-                      LOG.warn(
-                          "{} has \"{}\" without quotes, which an earlier release read as \"{}\"; if"
-                              + " data or backups exist under that earlier text, write it instead;"
-                              + " otherwise add quotes",
-                          key,
-                          text,
-                          former));
-        });
+    values.forEach((key, value) -> {
+      Setting setting = schema.get(key);
+      if (setting != null && (!setting.isText() || setting.isSecret())) {
+        return;
+      }
+      // In a section with user-chosen names, such as peers, the name is the text.
+      String text = setting == null ? key.substring(key.indexOf('.') + 1) : value;
+      YamlText.retyped(text)
+          .filter(former -> unquoted.contains(text))
+          .ifPresent(former ->
+              LOG.warn(
+                  "{} has \"{}\" without quotes, which an earlier release read as \"{}\"; if"
+                      + " data or backups exist under that earlier text, write it instead;"
+                      + " otherwise add quotes",
+                  key,
+                  text,
+                  former));
+    });
   }
 
   /**
    * Flattens a subtree of the file into dotted keys, and rejects keys that are not in the schema.
    */
   private void flatten(String path, Map<?, ?> tree) {
-    tree.forEach(
-        (name, value) -> {
-          String key = path + name;
-          boolean leaf = schema.containsKey(key) || schema.containsKey(path + "*");
-          boolean section = schema.keySet().stream().anyMatch(known -> known.startsWith(key + "."));
-          if (!leaf && !section) {
-            throw new ConfigException(
-                "unknown key \"" + key + "\"; did you mean \"" + nearest(key) + "\"?");
-          }
-          if (value instanceof Map<?, ?> inner && section) {
-            flatten(key + ".", inner);
-          } else if (value instanceof List<?> elements && isList(key)) {
-            values.put(key, elements(key, elements));
-          } else if (value instanceof Map || value instanceof List) {
-            throw new ConfigException(key + " must be a single value");
-          } else if (section && value != null) {
-            throw new ConfigException(key + " must be a section with keys of its own");
-          } else if (value != null) {
-            values.put(key, value.toString());
-          }
-        });
+    tree.forEach((name, value) -> {
+      String key = path + name;
+      boolean leaf = schema.containsKey(key) || schema.containsKey(path + "*");
+      boolean section = schema.keySet().stream().anyMatch(known -> known.startsWith(key + "."));
+      if (!leaf && !section) {
+        throw new ConfigException(
+            "unknown key \"" + key + "\"; did you mean \"" + nearest(key) + "\"?");
+      }
+      if (value instanceof Map<?, ?> inner && section) {
+        flatten(key + ".", inner);
+      } else if (value instanceof List<?> elements && isList(key)) {
+        values.put(key, elements(key, elements));
+      } else if (value instanceof Map || value instanceof List) {
+        throw new ConfigException(key + " must be a single value");
+      } else if (section && value != null) {
+        throw new ConfigException(key + " must be a section with keys of its own");
+      } else if (value != null) {
+        values.put(key, value.toString());
+      }
+    });
   }
 
   private boolean isList(String key) {
@@ -189,13 +185,12 @@ final class SettingsFile {
   /** Rejects nested values: through a YAML alias, a list can even contain itself. */
   private static String elements(String key, List<?> elements) {
     return elements.stream()
-        .map(
-            element -> {
-              if (element == null || element instanceof Map || element instanceof List) {
-                throw new ConfigException(key + " must be a list of single values");
-              }
-              return element.toString();
-            })
+        .map(element -> {
+          if (element == null || element instanceof Map || element instanceof List) {
+            throw new ConfigException(key + " must be a list of single values");
+          }
+          return element.toString();
+        })
         .collect(Collectors.joining(","));
   }
 

@@ -41,12 +41,11 @@ public final class YamlEdit {
     edit.visit(
         "", new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(text)));
     StringBuilder changed = new StringBuilder(text);
-    edit.replacements.forEach(
-        (start, next) ->
-            changed.replace(
-                text.offsetByCodePoints(0, start),
-                text.offsetByCodePoints(0, next.end()),
-                '"' + next.value().replaceAll("[\"\\\\]", "\\\\$0") + '"'));
+    edit.replacements.forEach((start, next) ->
+        changed.replace(
+            text.offsetByCodePoints(0, start),
+            text.offsetByCodePoints(0, next.end()),
+            '"' + next.value().replaceAll("[\"\\\\]", "\\\\$0") + '"'));
     return changed.toString();
   }
 

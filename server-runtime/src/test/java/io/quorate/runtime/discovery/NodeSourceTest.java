@@ -199,18 +199,17 @@ final class NodeSourceTest {
     int port =
         vertx
             .createHttpServer()
-            .requestHandler(
-                call -> {
-                  request = call.uri() + " " + call.getHeader("X-Consul-Token");
-                  if (isFiltered) {
-                    call.response().putHeader("X-Consul-Results-Filtered-By-ACLs", "true");
-                  }
-                  if (hasLeader || call.params().contains("stale")) {
-                    call.response().setStatusCode(status).end(body);
-                  } else {
-                    call.response().setStatusCode(500).end("No cluster leader");
-                  }
-                })
+            .requestHandler(call -> {
+              request = call.uri() + " " + call.getHeader("X-Consul-Token");
+              if (isFiltered) {
+                call.response().putHeader("X-Consul-Results-Filtered-By-ACLs", "true");
+              }
+              if (hasLeader || call.params().contains("stale")) {
+                call.response().setStatusCode(status).end(body);
+              } else {
+                call.response().setStatusCode(500).end("No cluster leader");
+              }
+            })
             .listen(0, "127.0.0.1")
             .await()
             .actualPort();

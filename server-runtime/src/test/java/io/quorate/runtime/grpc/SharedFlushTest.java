@@ -37,14 +37,13 @@ class SharedFlushTest {
         vertx
             .createHttpServer()
             .connectionHandler(SharedFlush::install)
-            .requestHandler(
-                request -> {
-                  HttpConnection connection = request.connection();
-                  boolean shared =
-                      NettyChannels.of(connection).pipeline().get(FlushConsolidationHandler.class)
-                          != null;
-                  request.response().end(Boolean.toString(shared));
-                });
+            .requestHandler(request -> {
+              HttpConnection connection = request.connection();
+              boolean shared =
+                  NettyChannels.of(connection).pipeline().get(FlushConsolidationHandler.class)
+                      != null;
+              request.response().end(Boolean.toString(shared));
+            });
     int port = await(server.listen(0, "127.0.0.1")).actualPort();
     HttpClientAgent client =
         vertx.createHttpClient(

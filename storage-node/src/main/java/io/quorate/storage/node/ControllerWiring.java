@@ -363,15 +363,12 @@ final class ControllerWiring {
   UsageTotals usageOfAllTenants() {
     return replicas
         .led(CatalogKeys.GROUP)
-        .flatMap(
-            meta ->
-                process
-                    .feed
-                    .current()
-                    .map(
-                        view ->
-                            usage.of(
-                                meta.replica().status().term(), 0, view, MonotonicClock.nowMs())))
+        .flatMap(meta ->
+            process
+                .feed
+                .current()
+                .map(view ->
+                    usage.of(meta.replica().status().term(), 0, view, MonotonicClock.nowMs())))
         .orElse(UsageTotals.getDefaultInstance());
   }
 
@@ -391,12 +388,11 @@ final class ControllerWiring {
     known.replicas().entrySet().stream()
         // Open meta first: restarting gateways wait for the catalog, not for large groups.
         .sorted(Comparator.comparing(replica -> !replica.getKey().equals(CatalogKeys.GROUP)))
-        .forEach(
-            replica ->
-                replicas.open(
-                    replica.getKey(),
-                    replica.getValue(),
-                    known.joined().getOrDefault(replica.getKey(), 0L)));
+        .forEach(replica ->
+            replicas.open(
+                replica.getKey(),
+                replica.getValue(),
+                known.joined().getOrDefault(replica.getKey(), 0L)));
     if (process.config.discovers()) {
       process.everySecond("discovering nodes", 0, network.discovery::tick);
     }
@@ -419,12 +415,11 @@ final class ControllerWiring {
     return replicas
         .led(CatalogKeys.GROUP)
         .flatMap(meta -> process.feed.current())
-        .map(
-            view ->
-                observer
-                    .current()
-                    .map(seen -> NodeDemand.missing(view, seen))
-                    .orElseGet(() -> NodeDemand.missing(view)))
+        .map(view ->
+            observer
+                .current()
+                .map(seen -> NodeDemand.missing(view, seen))
+                .orElseGet(() -> NodeDemand.missing(view)))
         .orElse(0);
   }
 }

@@ -16,10 +16,9 @@ final class SecretsWiring {
     process
         .tls
         .flatMap(tls -> SecretsWatch.ofProcess(() -> process.nodeId, () -> loaded(process, tls)))
-        .ifPresent(
-            watch ->
-                process.saveEverySecond(
-                    "reporting the loaded secrets", () -> watch.tick(process.feed.current())));
+        .ifPresent(watch ->
+            process.saveEverySecond(
+                "reporting the loaded secrets", () -> watch.tick(process.feed.current())));
   }
 
   /** A cluster whose operator replaces the authority by hand keeps its connections. */

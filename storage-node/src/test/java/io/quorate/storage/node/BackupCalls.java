@@ -160,23 +160,22 @@ abstract class BackupCalls {
     List<CompletableFuture<CommandResult>> puts = new ArrayList<>();
     for (ShardRangeRecord route : routes(tenant)) {
       Group group = leader(route.getGroupId());
-      keys.forEach(
-          (key, value) -> {
-            byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-            int shard = Shards.shardOf(bytes, tenant.getShards());
-            if (route.getFirstShard() <= shard && shard <= route.getLastShard()) {
-              Operation put =
-                  new Operation.Put(
-                      tenant.getTenantId(),
-                      shard,
-                      route.getEpoch(),
-                      Condition.ALWAYS,
-                      bytes,
-                      value.getBytes(StandardCharsets.UTF_8),
-                      lifetime);
-              puts.add(group.propose(new Command.Data(put)).toCompletableFuture());
-            }
-          });
+      keys.forEach((key, value) -> {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        int shard = Shards.shardOf(bytes, tenant.getShards());
+        if (route.getFirstShard() <= shard && shard <= route.getLastShard()) {
+          Operation put =
+              new Operation.Put(
+                  tenant.getTenantId(),
+                  shard,
+                  route.getEpoch(),
+                  Condition.ALWAYS,
+                  bytes,
+                  value.getBytes(StandardCharsets.UTF_8),
+                  lifetime);
+          puts.add(group.propose(new Command.Data(put)).toCompletableFuture());
+        }
+      });
     }
     puts.forEach(put -> outcome(put.join()));
     return puts.size();

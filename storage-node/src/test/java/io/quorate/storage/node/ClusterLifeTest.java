@@ -225,12 +225,9 @@ class ClusterLifeTest {
               .setHistoryWindowMs(60_000 + i)
               .build();
       changes.add(
-          threads.submit(
-              () ->
-                  cluster.call(
-                      leader,
-                      Methods.CATALOG_CHANGE,
-                      change.clone().setUpdateTenant(window).build())));
+          threads.submit(() ->
+              cluster.call(
+                  leader, Methods.CATALOG_CHANGE, change.clone().setUpdateTenant(window).build())));
     }
     Set<Long> revisions = new HashSet<>();
     for (Future<CatalogChanged> made : changes) {

@@ -120,10 +120,9 @@ class ClusterStoreDirTest {
 
   private static void assertReadable(
       TestCluster cluster, CatalogView catalog, Map<Long, String> versions) {
-    versions.forEach(
-        (revision, value) ->
-            assertThat(read(cluster, catalog, revision).getKv().getValue().toStringUtf8())
-                .isEqualTo(value));
+    versions.forEach((revision, value) ->
+        assertThat(read(cluster, catalog, revision).getKv().getValue().toStringUtf8())
+            .isEqualTo(value));
   }
 
   private static GetResponse read(TestCluster cluster, CatalogView catalog, long revision) {

@@ -188,10 +188,9 @@ class ErasureTest {
     snapshot();
     put(owner, "large", largeSecret);
     Txn get = new Txn(List.of(), List.of(new TxnStep.Get(bytes("key"), false)), List.of());
-    write(
-        epoch ->
-            new Operation.Idempotent(
-                new RequestId(1, 2), 3, new Operation.Transact(owner, 0, epoch, get)));
+    write(epoch ->
+        new Operation.Idempotent(
+            new RequestId(1, 2), 3, new Operation.Transact(owner, 0, epoch, get)));
     put(owner, "key", "harmless");
     put(owner, "large", "harmless");
     snapshot();
@@ -293,10 +292,8 @@ class ErasureTest {
 
   private long put(int tenantId, String key, String value) {
     return ((Outcome.Written)
-            write(
-                epoch ->
-                    new Operation.Put(
-                        tenantId, 0, epoch, Condition.ALWAYS, bytes(key), bytes(value))))
+            write(epoch ->
+                new Operation.Put(tenantId, 0, epoch, Condition.ALWAYS, bytes(key), bytes(value))))
         .modRevision();
   }
 

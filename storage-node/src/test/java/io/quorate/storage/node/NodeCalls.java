@@ -82,14 +82,13 @@ public final class NodeCalls implements AutoCloseable {
               Promise<List<R>> done = Promise.promise();
               response.handler(messages::add);
               response.exceptionHandler(done::tryFail);
-              response.endHandler(
-                  end -> {
-                    if (response.status() == GrpcStatus.OK) {
-                      done.tryComplete(messages);
-                    } else {
-                      done.tryFail(refused(response));
-                    }
-                  });
+              response.endHandler(end -> {
+                if (response.status() == GrpcStatus.OK) {
+                  done.tryComplete(messages);
+                } else {
+                  done.tryFail(refused(response));
+                }
+              });
               return done.future();
             }));
   }
@@ -110,15 +109,14 @@ public final class NodeCalls implements AutoCloseable {
             (call, response) -> {
               List<R> messages = new ArrayList<>();
               Promise<List<R>> done = Promise.promise();
-              response.handler(
-                  message -> {
-                    messages.add(message);
-                    if (!done.future().isComplete() && enough.test(messages)) {
-                      done.complete(List.copyOf(messages));
-                      // A connection allows only a limited number of open streams.
-                      call.cancel();
-                    }
-                  });
+              response.handler(message -> {
+                messages.add(message);
+                if (!done.future().isComplete() && enough.test(messages)) {
+                  done.complete(List.copyOf(messages));
+                  // A connection allows only a limited number of open streams.
+                  call.cancel();
+                }
+              });
               response.exceptionHandler(done::tryFail);
               response.endHandler(end -> done.tryFail(refused(response)));
               return done.future();
@@ -144,9 +142,8 @@ public final class NodeCalls implements AutoCloseable {
     HostPort target = HostPort.parse(address);
     return client
         .request(target.socketAddress(), method.client())
-        .compose(
-            call ->
-                send(call, request, headers).compose(response -> onResponse.apply(call, response)));
+        .compose(call ->
+            send(call, request, headers).compose(response -> onResponse.apply(call, response)));
   }
 
   private <Q, R> Future<GrpcClientResponse<Q, R>> send(

@@ -33,10 +33,9 @@ class RestartedLeaderTest {
       change.getUpdateTenantBuilder().setName("default").getStorageQuotaBuilder().setMaxKeys(2);
       change.getUpdateTenantBuilder().getRatesBuilder().setLeases(1);
       var unused = operator.change(change);
-      Await.until(
-          () ->
-              cluster.catalog("n3").getTenantsList().stream()
-                  .anyMatch(tenant -> tenant.hasStorageQuota()));
+      Await.until(() ->
+          cluster.catalog("n3").getTenantsList().stream()
+              .anyMatch(tenant -> tenant.hasStorageQuota()));
       CatalogView view = cluster.catalog("n3");
       int tenantId = view.getRoutes(0).getTenantId();
 

@@ -104,9 +104,8 @@ class RestorableTimesTest extends BackupCalls {
   private static boolean isOfHistory(Path file) {
     String home = file.getParent().getFileName().toString();
     return Segment.parse(file.getFileName().toString())
-        .map(
-            segment ->
-                segment.startMs() > BackupTimes.stateMs(backups.get(0)) && segment.endMs() <= endMs)
+        .map(segment ->
+            segment.startMs() > BackupTimes.stateMs(backups.get(0)) && segment.endMs() <= endMs)
         .orElse(backups.stream().anyMatch(backup -> backup.backupId().equals(home)));
   }
 
@@ -166,10 +165,9 @@ class RestorableTimesTest extends BackupCalls {
               || backups.stream()
                   .filter(backup -> !damaged.contains(backup.backupId()))
                   .flatMap(backup -> backup.history().stream())
-                  .anyMatch(
-                      point ->
-                          damage.directory().endsWith("." + point.groupId())
-                              && point.revision() < segment.to().getRevision());
+                  .anyMatch(point ->
+                      damage.directory().endsWith("." + point.groupId())
+                          && point.revision() < segment.to().getRevision());
       if (isNeeded || damage.kind() != StoreDamage.Kind.DELETED) {
         assertThat(test.getResult()).as("%s", damage).isEqualTo("backup_damaged");
         assertThat(findings())

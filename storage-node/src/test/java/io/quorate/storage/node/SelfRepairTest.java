@@ -62,12 +62,11 @@ class SelfRepairTest {
     Group before = cluster.group(leader, "g1").orElseThrow();
     flip(leader, ".mapdb", "value for a read");
 
-    Await.until(
-        () -> {
-          lead(leader); // The cluster balances its leaders at any time.
-          assertThat(get(cluster, catalog, "key")).isEqualTo("value for a read");
-          return before.machine().failure() != null;
-        });
+    Await.until(() -> {
+      lead(leader); // The cluster balances its leaders at any time.
+      assertThat(get(cluster, catalog, "key")).isEqualTo("value for a read");
+      return before.machine().failure() != null;
+    });
     awaitAgreement();
     assertThat(cluster.group(leader, "g1").orElseThrow()).isNotSameAs(before);
   }

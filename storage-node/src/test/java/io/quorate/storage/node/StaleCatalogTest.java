@@ -96,12 +96,11 @@ class StaleCatalogTest {
                   .extracting(Finding::getCode)
                   .contains("catalog_stale"));
       operator.put("after");
-      assertThatThrownBy(
-              () ->
-                  cluster.call(
-                      "n3",
-                      Methods.NODE_DELETE_BACKUP,
-                      BackupRequest.newBuilder().setBackupId(backup).build()))
+      assertThatThrownBy(() ->
+              cluster.call(
+                  "n3",
+                  Methods.NODE_DELETE_BACKUP,
+                  BackupRequest.newBuilder().setBackupId(backup).build()))
           .hasMessageContaining("stale");
     }
   }

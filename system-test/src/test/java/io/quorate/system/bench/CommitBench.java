@@ -135,19 +135,18 @@ final class CommitBench extends BenchmarkCommand {
     double least = loop.isQuick || roundCount < 3 ? LEAST_QUICK : LEAST;
     ResultTable table = new ResultTable("Load", "This build", commit, "Rate", "CPU");
     List<ComparedLoad> slower = new ArrayList<>();
-    rounds.forEach(
-        (load, all) -> {
-          double rate = Figures.median(all, Round::rate);
-          table.add(
-              load.title,
-              median(all.stream().map(Round::now).toList()),
-              median(all.stream().map(Round::then).toList()),
-              cell("%.2f ×", rate),
-              cell("%.2f ×", Figures.median(all, Round::cpu)));
-          if (rate < least) {
-            slower.add(load);
-          }
-        });
+    rounds.forEach((load, all) -> {
+      double rate = Figures.median(all, Round::rate);
+      table.add(
+          load.title,
+          median(all.stream().map(Round::now).toList()),
+          median(all.stream().map(Round::then).toList()),
+          cell("%.2f ×", rate),
+          cell("%.2f ×", Figures.median(all, Round::cpu)));
+      if (rate < least) {
+        slower.add(load);
+      }
+    });
     System.out.println(table.text());
     if (!slower.isEmpty()) {
       System.err.println("below " + least + " of the rate of " + commit + ": " + slower);

@@ -14,12 +14,10 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
   /** The same for each process, such as {@code gateway 21.3, n1 12.0}. */
   String perProcess() {
     StringBuilder text = new StringBuilder();
-    cpuMicros.forEach(
-        (name, micros) ->
-            text.append(text.length() == 0 ? "" : ", ")
-                .append(
-                    String.format(
-                        Locale.ROOT, "%s %.1f", name, micros / (double) load.operations())));
+    cpuMicros.forEach((name, micros) ->
+        text.append(text.length() == 0 ? "" : ", ")
+            .append(
+                String.format(Locale.ROOT, "%s %.1f", name, micros / (double) load.operations())));
     return text.toString();
   }
 

@@ -91,40 +91,35 @@ record PairTransactions(
             .map(key -> Shards.shardOf(workload.keySpace().key(key), groups.size()))
             .toArray();
     return IntStream.range(0, count)
-        .map(
-            key ->
-                IntStream.range(key, key + count)
-                    .map(other -> other % count)
-                    .filter(
-                        other ->
-                            shards[other] != shards[key]
-                                && groups.get(shards[other]).equals(groups.get(shards[key]))
-                                    == isInOneGroup)
-                    .findFirst()
-                    .orElseThrow(
-                        () ->
-                            new IllegalStateException(
-                                "this load needs two groups with two shards each, but the shards are in "
-                                    + groups)))
+        .map(key ->
+            IntStream.range(key, key + count)
+                .map(other -> other % count)
+                .filter(other ->
+                    shards[other] != shards[key]
+                        && groups.get(shards[other]).equals(groups.get(shards[key]))
+                            == isInOneGroup)
+                .findFirst()
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        "this load needs two groups with two shards each, but the shards are in "
+                            + groups)))
         .toArray();
   }
 
   private static Message etcdRequest(List<ByteString> keys, ByteString value) {
     TxnRequest.Builder request = TxnRequest.newBuilder();
-    keys.forEach(
-        key ->
-            request.addSuccess(
-                RequestOp.newBuilder()
-                    .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value))));
+    keys.forEach(key ->
+        request.addSuccess(
+            RequestOp.newBuilder()
+                .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value))));
     return request.build();
   }
 
   private static Message quorateRequest(List<ByteString> keys, ByteString value) {
     var request = io.quorate.v1.TxnRequest.newBuilder();
-    keys.forEach(
-        key ->
-            request.addSuccess(
-                TxnOperation.newBuilder().setPut(TxnPut.newBuilder().setKey(key).setValue(value))));
+    keys.forEach(key ->
+        request.addSuccess(
+            TxnOperation.newBuilder().setPut(TxnPut.newBuilder().setKey(key).setValue(value))));
     return request.build();
   }
 

@@ -69,12 +69,11 @@ public final class ScanSnapshots {
     Map<String, Map<String, Key>> byPrefix = new HashMap<>();
     scans.forEach(scan -> byPrefix.putIfAbsent(scan.prefix(), new HashMap<>()));
     for (Operation operation : history) {
-      byPrefix.forEach(
-          (prefix, keys) -> {
-            if (operation.key().startsWith(prefix)) {
-              keys.computeIfAbsent(operation.key(), key -> new Key()).add(operation);
-            }
-          });
+      byPrefix.forEach((prefix, keys) -> {
+        if (operation.key().startsWith(prefix)) {
+          keys.computeIfAbsent(operation.key(), key -> new Key()).add(operation);
+        }
+      });
     }
     return byPrefix;
   }
@@ -100,13 +99,12 @@ public final class ScanSnapshots {
         }
       }
       keysOf(scan, byPrefix)
-          .forEach(
-              (name, key) -> {
-                Operation missing = key.missing(scan.revision(), revisions.get(name));
-                if (missing != null) {
-                  found.add(scan + " is without what is older: " + missing);
-                }
-              });
+          .forEach((name, key) -> {
+            Operation missing = key.missing(scan.revision(), revisions.get(name));
+            if (missing != null) {
+              found.add(scan + " is without what is older: " + missing);
+            }
+          });
     }
     return found;
   }

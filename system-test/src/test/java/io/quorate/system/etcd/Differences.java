@@ -82,11 +82,10 @@ final class Differences {
    */
   static List<Event> remove(List<Event> events, long compactRevision) {
     return events.stream()
-        .map(
-            event ->
-                event.getKv().getModRevision() == compactRevision
-                    ? event.toBuilder().clearPrevKv().build()
-                    : event)
+        .map(event ->
+            event.getKv().getModRevision() == compactRevision
+                ? event.toBuilder().clearPrevKv().build()
+                : event)
         .sorted(
             Comparator.comparing((Event event) -> event.getKv().getModRevision())
                 .thenComparing(

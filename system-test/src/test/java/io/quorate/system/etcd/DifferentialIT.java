@@ -160,12 +160,11 @@ class DifferentialIT {
     Object expected =
         outcome(() -> Differences.remove(request, call(etcd, method, request, prototype)));
     Object actual =
-        outcome(
-            () -> {
-              Message response = call(quorate, method, numbers.toTenant(request), prototype);
-              numbers.saw(Differences.revisionOf(response));
-              return Differences.remove(request, numbers.toEtcd(response));
-            });
+        outcome(() -> {
+          Message response = call(quorate, method, numbers.toTenant(request), prototype);
+          numbers.saw(Differences.revisionOf(response));
+          return Differences.remove(request, numbers.toEtcd(response));
+        });
     assertThat(actual).as(() -> method + " " + request).isEqualTo(expected);
     count(
         method.substring(method.indexOf('/') + 1)

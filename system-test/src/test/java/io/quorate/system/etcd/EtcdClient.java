@@ -216,14 +216,13 @@ final class EtcdClient implements AutoCloseable {
     private Messages(Future<GrpcClientRequest<Buffer, Buffer>> opened, R prototype) {
       this.prototype = prototype;
       this.request =
-          opened.map(
-              stream -> {
-                if (!token.isEmpty()) {
-                  stream.headers().set("token", token);
-                }
-                stream.response().onComplete(this::receive, this::broke);
-                return stream;
-              });
+          opened.map(stream -> {
+            if (!token.isEmpty()) {
+              stream.headers().set("token", token);
+            }
+            stream.response().onComplete(this::receive, this::broke);
+            return stream;
+          });
       request.onFailure(this::broke);
     }
 
@@ -231,15 +230,14 @@ final class EtcdClient implements AutoCloseable {
       response.handler(received::add).exceptionHandler(this::broke);
       response
           .end()
-          .onComplete(
-              ended -> {
-                GrpcStatus status =
-                    response.status() == null ? GrpcStatus.UNAVAILABLE : response.status();
-                String text = response.trailers().get("grpc-message");
-                text = text == null ? response.headers().get("grpc-message") : text;
-                received.add(
-                    status == GrpcStatus.OK ? status : new Failure(status, String.valueOf(text)));
-              });
+          .onComplete(ended -> {
+            GrpcStatus status =
+                response.status() == null ? GrpcStatus.UNAVAILABLE : response.status();
+            String text = response.trailers().get("grpc-message");
+            text = text == null ? response.headers().get("grpc-message") : text;
+            received.add(
+                status == GrpcStatus.OK ? status : new Failure(status, String.valueOf(text)));
+          });
     }
 
     private void broke(Throwable failure) {
@@ -247,10 +245,8 @@ final class EtcdClient implements AutoCloseable {
     }
 
     private void onContext(Consumer<GrpcClientRequest<Buffer, Buffer>> action) {
-      context.runOnContext(
-          now ->
-              request =
-                  request.andThen(open -> Optional.ofNullable(open.result()).ifPresent(action)));
+      context.runOnContext(now ->
+          request = request.andThen(open -> Optional.ofNullable(open.result()).ifPresent(action)));
     }
 
     void send(Message.Builder message) {

@@ -123,20 +123,15 @@ final class EtcdSignInIT {
     try (EtcdClient client = etcd.client()) {
       for (String secret : List.of(PASSWORD, key, PASSWORD, key)) {
         var calls =
-            Stream.generate(
-                    () ->
-                        client.open(
-                            "etcdserverpb.Auth/Authenticate",
-                            AuthenticateResponse.getDefaultInstance()))
+            Stream.generate(() ->
+                    client.open(
+                        "etcdserverpb.Auth/Authenticate",
+                        AuthenticateResponse.getDefaultInstance()))
                 .limit(150)
                 .toList();
-        calls.forEach(
-            call ->
-                call.sendLast(
-                    AuthenticateRequest.newBuilder()
-                        .setName("crowd/ann")
-                        .setPassword(secret)
-                        .build()));
+        calls.forEach(call ->
+            call.sendLast(
+                AuthenticateRequest.newBuilder().setName("crowd/ann").setPassword(secret).build()));
         calls.forEach(call -> assertThat(call.next().getToken()).isNotEmpty());
       }
       assertThat(staff("session list --tenant crowd").required("items")).hasSize(2);

@@ -132,10 +132,9 @@ final class KubernetesIT {
       try (ClientThreads threads = new ClientThreads("tenants")) {
         writers.forEach(
             writer -> threads.start(TIMEOUT_MS, () -> writer, ConfigMapWriter::next, ended -> {}));
-        replayed.forEach(
-            plane ->
-                threads.start(
-                    TIMEOUT_MS, () -> plane, same -> everySecond(plane::step, steps), ended -> {}));
+        replayed.forEach(plane ->
+            threads.start(
+                TIMEOUT_MS, () -> plane, same -> everySecond(plane::step, steps), ended -> {}));
         EtcdClient flooder = tenant(etcd, root, "flood");
         for (int i = 0; i < FLOODERS; i++) {
           threads.start(

@@ -34,7 +34,8 @@ final class KubernetesMigrationIT {
       """
       {"metadata": {"name": "web"}, "spec": {"replicas": 1, "selector": {"matchLabels": {"app": "web"}},
        "template": {"metadata": {"labels": {"app": "web"}},
-                    "spec": {"containers": [{"name": "web", "image": "web"}]}}}}""";
+                    "spec": {"containers": [{"name": "web", "image": "web"}]}}}}\
+      """;
 
   @TempDir Path directory;
 
@@ -156,7 +157,8 @@ final class KubernetesMigrationIT {
   private static void createEvent(ApiServer server, String name) throws Exception {
     String event =
         """
-        {"metadata": {"name": "%s"}, "involvedObject": {"namespace": "kube-system"}}"""
+        {"metadata": {"name": "%s"}, "involvedObject": {"namespace": "kube-system"}}\
+        """
             .formatted(name);
     assertThat(server.send("POST", EVENTS, event)).contains("\"uid\"");
   }

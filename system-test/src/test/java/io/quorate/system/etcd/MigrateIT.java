@@ -186,17 +186,16 @@ final class MigrateIT {
     put(bytes("k".repeat(4_096)), bytes("longest key"), 0);
     old.put("compact_rev_key", "7");
     FutureTask<Integer> writer =
-        new FutureTask<>(
-            () -> {
-              for (int count = 0; ; count++) {
-                try {
-                  old.put("w/" + count, "x");
-                } catch (EtcdClient.Failure e) {
-                  assertThat(e).hasMessageContaining("corrupt cluster");
-                  return count;
-                }
-              }
-            });
+        new FutureTask<>(() -> {
+          for (int count = 0; ; count++) {
+            try {
+              old.put("w/" + count, "x");
+            } catch (EtcdClient.Failure e) {
+              assertThat(e).hasMessageContaining("corrupt cluster");
+              return count;
+            }
+          }
+        });
     new Thread(writer).start();
     Path repointed = directory.resolve("repointed");
 
@@ -618,18 +617,17 @@ final class MigrateIT {
         Files.writeString(
             directory.resolve("hook"), "until [ -e %s ]; do sleep 0.1; done".formatted(done));
     FutureTask<Void> holder =
-        new FutureTask<>(
-            () -> {
-              try {
-                while (keys(moved).contains("abandoned")) {
-                  ctl("lease keep-alive --once 1");
-                  Thread.sleep(1_000);
-                }
-                return null;
-              } finally {
-                Files.createFile(done);
-              }
-            });
+        new FutureTask<>(() -> {
+          try {
+            while (keys(moved).contains("abandoned")) {
+              ctl("lease keep-alive --once 1");
+              Thread.sleep(1_000);
+            }
+            return null;
+          } finally {
+            Files.createFile(done);
+          }
+        });
 
     migrate(SWITCH + " --full-ttl --on-switch sh<" + hook)
         .at(

@@ -55,28 +55,25 @@ final class AutopilotIT {
       TenantContents.fill(owner, 0, 40_000, 2_048);
     }
 
-    underLoad(
-        () -> {
-          cluster.grow(6);
-          awaitRest(nodes -> nodes.size() == 6);
-        });
+    underLoad(() -> {
+      cluster.grow(6);
+      awaitRest(nodes -> nodes.size() == 6);
+    });
     Map<String, Long> bytes = bytesByNode();
     double mean = bytes.values().stream().mapToLong(Long::longValue).average().orElseThrow();
     System.out.println("bytes by node: " + bytes);
     assertThat(bytes.values()).allSatisfy(own -> assertThat(own / mean).isBetween(0.8, 1.2));
 
     String dead = staff.admin().group("meta").leader();
-    underLoad(
-        () -> {
-          cluster.node(dead).kill();
-          awaitRest(nodes -> !nodes.contains(dead));
-        });
+    underLoad(() -> {
+      cluster.node(dead).kill();
+      awaitRest(nodes -> !nodes.contains(dead));
+    });
     assertThat(cluster.awaitAgreement())
-        .allSatisfy(
-            group ->
-                assertThat(group.members())
-                    .hasSize(3)
-                    .noneMatch(member -> member.role().equals("learner")));
+        .allSatisfy(group ->
+            assertThat(group.members())
+                .hasSize(3)
+                .noneMatch(member -> member.role().equals("learner")));
     assertThat(cli("cluster autopilot status"))
         .contains("autopilot: " + dead + " has been silent", "of the mean data");
 
@@ -142,16 +139,14 @@ final class AutopilotIT {
     staff
         .admin()
         .groups()
-        .forEach(
-            group ->
-                group
-                    .members()
-                    .forEach(
-                        member ->
-                            bytes.merge(
-                                member.nodeId(),
-                                group.groupId().equals("meta") ? 0 : group.keys() * 2_048,
-                                Long::sum)));
+        .forEach(group ->
+            group
+                .members()
+                .forEach(member ->
+                    bytes.merge(
+                        member.nodeId(),
+                        group.groupId().equals("meta") ? 0 : group.keys() * 2_048,
+                        Long::sum)));
     return bytes;
   }
 

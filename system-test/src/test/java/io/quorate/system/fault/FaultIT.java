@@ -67,15 +67,14 @@ final class FaultIT {
     assertThat(outcome.operations().get("Watch ReadAnew")).isPositive();
     assertThat(outcome.slots())
         .as("seed " + SEED)
-        .allSatisfy(
-            stretch -> {
-              assertThat(stretch.operationsPerSecondBefore())
-                  .isGreaterThanOrEqualTo(StretchRun.LEAST_OPERATIONS_PER_SECOND);
-              assertThat(stretch.operationsPerSecondAfter())
-                  .isGreaterThanOrEqualTo(StretchRun.LEAST_OPERATIONS_PER_SECOND);
-              if (LIMITS) {
-                assertThat(stretch.recoveryMs()).isLessThanOrEqualTo(MAX_RECOVERY_MS);
-              }
-            });
+        .allSatisfy(stretch -> {
+          assertThat(stretch.operationsPerSecondBefore())
+              .isGreaterThanOrEqualTo(StretchRun.LEAST_OPERATIONS_PER_SECOND);
+          assertThat(stretch.operationsPerSecondAfter())
+              .isGreaterThanOrEqualTo(StretchRun.LEAST_OPERATIONS_PER_SECOND);
+          if (LIMITS) {
+            assertThat(stretch.recoveryMs()).isLessThanOrEqualTo(MAX_RECOVERY_MS);
+          }
+        });
   }
 }

@@ -45,7 +45,8 @@ final class FaultReportTest {
             | Longest time from the end of the fault until all groups served |
             |---|---|---|---|
             | Crash of a leader | 2 | 0.7 s | 1.4 s |
-            | Two faults at once | 1 | 9.0 s | 18.0 s |""");
+            | Two faults at once | 1 | 9.0 s | 18.0 s |\
+            """);
   }
 
   @Test

@@ -58,12 +58,11 @@ final class LaterReads {
     Map<String, String> now = read(one.prefix());
     List<String> lost = new ArrayList<>();
     one.rows()
-        .forEach(
-            (key, value) -> {
-              if (!value.equals(now.get(key))) {
-                lost.add(key + ": was " + value + ", later " + now.get(key));
-              }
-            });
+        .forEach((key, value) -> {
+          if (!value.equals(now.get(key))) {
+            lost.add(key + ": was " + value + ", later " + now.get(key));
+          }
+        });
     now.keySet().stream()
         .filter(key -> !one.rows().containsKey(key))
         .forEach(key -> lost.add(key + ": was absent, later " + now.get(key)));

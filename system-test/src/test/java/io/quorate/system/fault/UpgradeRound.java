@@ -49,17 +49,15 @@ record UpgradeRound(
 
   /** The bank must have been opened. */
   void run(Steps<Load> steps) throws Exception {
-    runWithinShards(
-        registers -> {
-          try (TransferLoad transfers = new TransferLoad(endpoints, seed);
-              BankAudit audit =
-                  new BankAudit(
-                      endpoints, cluster.nodeAddresses(), System.currentTimeMillis(), seed)) {
-            Load load = new Load(registers, transfers, audit);
-            load.awaitProgress();
-            steps.run(load);
-          }
-        });
+    runWithinShards(registers -> {
+      try (TransferLoad transfers = new TransferLoad(endpoints, seed);
+          BankAudit audit =
+              new BankAudit(endpoints, cluster.nodeAddresses(), System.currentTimeMillis(), seed)) {
+        Load load = new Load(registers, transfers, audit);
+        load.awaitProgress();
+        steps.run(load);
+      }
+    });
   }
 
   /** Leaves out the bank, whose transactions over several shards the oldest releases reject. */

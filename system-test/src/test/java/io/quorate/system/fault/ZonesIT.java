@@ -176,10 +176,8 @@ final class ZonesIT {
     return cluster
         .metrics(node)
         .lines()
-        .filter(
-            line ->
-                line.startsWith("quorate_data_frames_total")
-                    && line.contains("kind=\"" + kind + "\""))
+        .filter(line ->
+            line.startsWith("quorate_data_frames_total") && line.contains("kind=\"" + kind + "\""))
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
         .findFirst()
         .orElseThrow();

@@ -48,10 +48,9 @@ public final class AdminApi {
       Member first = members.get(0);
       boolean agree =
           members.stream()
-              .allMatch(
-                  member ->
-                      member.appliedIndex() == first.appliedIndex()
-                          && member.checksum().equals(first.checksum()));
+              .allMatch(member ->
+                  member.appliedIndex() == first.appliedIndex()
+                      && member.checksum().equals(first.checksum()));
       boolean isComplete =
           !leader.isEmpty() && members.stream().allMatch(m -> m.state().equals("up"));
       return agree && isComplete ? Optional.empty() : Optional.of(toString());

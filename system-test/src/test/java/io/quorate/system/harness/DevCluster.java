@@ -207,11 +207,8 @@ public final class DevCluster implements AutoCloseable {
     if (process != null && process.isAlive()) {
       ProcessHandle.of(process.pid())
           .flatMap(handle -> handle.info().startInstant())
-          .ifPresent(
-              start ->
-                  ((ObjectNode) entry)
-                      .put("pid", process.pid())
-                      .put("started_at", start.toString()));
+          .ifPresent(start ->
+              ((ObjectNode) entry).put("pid", process.pid()).put("started_at", start.toString()));
     }
   }
 

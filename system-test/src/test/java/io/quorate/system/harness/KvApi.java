@@ -144,13 +144,12 @@ public final class KvApi implements AutoCloseable {
     List<String> moved = new ArrayList<>();
     after
         .fieldNames()
-        .forEachRemaining(
-            group -> {
-              boolean isItsWrite = after.get(group).asLong() == revision;
-              if (isItsWrite && before.path(group).asLong(-1) != revision) {
-                moved.add(group);
-              }
-            });
+        .forEachRemaining(group -> {
+          boolean isItsWrite = after.get(group).asLong() == revision;
+          if (isItsWrite && before.path(group).asLong(-1) != revision) {
+            moved.add(group);
+          }
+        });
     if (moved.size() != 1) {
       throw new AssertionError(
           "writing " + tag + " at " + revision + " moved " + moved + ": " + before + after);

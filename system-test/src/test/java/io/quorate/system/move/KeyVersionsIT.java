@@ -119,23 +119,21 @@ final class KeyVersionsIT {
 
     List<String> history(String key) throws IOException {
       return items(key).stream()
-          .map(
-              item ->
-                  item.path("record").path("value").asText("deleted")
-                      + " by "
-                      + item.path("modified_by").path("user").asText("expiry"))
+          .map(item ->
+              item.path("record").path("value").asText("deleted")
+                  + " by "
+                  + item.path("modified_by").path("user").asText("expiry"))
           .toList();
     }
 
     /** All that a move or a restore must not change. */
     List<String> record(String key) throws IOException {
       return items(key).stream()
-          .map(
-              item ->
-                  item.path("record").path("value")
-                      + " "
-                      + item.required("modified_at")
-                      + item.required("modified_by"))
+          .map(item ->
+              item.path("record").path("value")
+                  + " "
+                  + item.required("modified_at")
+                  + item.required("modified_by"))
           .toList();
     }
   }

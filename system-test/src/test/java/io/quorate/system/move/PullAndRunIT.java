@@ -137,18 +137,17 @@ final class PullAndRunIT {
 
     for (BackgroundCommand command : started) {
       assertThat(states(command))
-          .allSatisfy(
-              state -> {
-                assertThat(state).matches("state( -?\\d+){9}");
-                assertThat(
-                        Stream.of(state.split(" "))
-                            .skip(1)
-                            .limit(ACCOUNTS)
-                            .mapToInt(Integer::parseInt)
-                            .sum())
-                    .as(state)
-                    .isEqualTo(100 * ACCOUNTS);
-              });
+          .allSatisfy(state -> {
+            assertThat(state).matches("state( -?\\d+){9}");
+            assertThat(
+                    Stream.of(state.split(" "))
+                        .skip(1)
+                        .limit(ACCOUNTS)
+                        .mapToInt(Integer::parseInt)
+                        .sum())
+                .as(state)
+                .isEqualTo(100 * ACCOUNTS);
+          });
     }
   }
 
@@ -235,15 +234,13 @@ final class PullAndRunIT {
       int amount = 1 + random.nextInt(50);
       Map<String, Integer> changes =
           Map.of("bank/a" + from, -amount, "bank/a" + to, amount, "bank/step", 1);
-      kv.transact(
-          txn -> {
-            changes.forEach(
-                (key, by) -> {
-                  int old = Integer.parseInt(txn.get(key).orElseThrow().valueText());
-                  txn.put(key, Integer.toString(old + by).getBytes(UTF_8));
-                });
-            return null;
-          });
+      kv.transact(txn -> {
+        changes.forEach((key, by) -> {
+          int old = Integer.parseInt(txn.get(key).orElseThrow().valueText());
+          txn.put(key, Integer.toString(old + by).getBytes(UTF_8));
+        });
+        return null;
+      });
     }
   }
 

@@ -74,25 +74,23 @@ final class RetryingLoad implements AutoCloseable {
     repeat(i -> increment(client, "count/gateway-" + i));
     repeat(i -> increment(direct, "count/direct-" + i));
     repeat(i -> replace("leased/" + i));
-    repeat(
-        i ->
-            assertThat(
-                    client
-                        .kv()
-                        .scan(ScanRequest.prefix("leased/".getBytes(UTF_8)).withPageSize(5))
-                        .stream())
-                .hasSize(KEYS));
+    repeat(i ->
+        assertThat(
+                client
+                    .kv()
+                    .scan(ScanRequest.prefix("leased/".getBytes(UTF_8)).withPageSize(5))
+                    .stream())
+            .hasSize(KEYS));
     repeat(this::grantAndRevoke);
-    repeat(
-        i -> {
-          byte[] key = ("batch/" + i).getBytes(UTF_8);
-          assertThat(
-                  direct
-                      .kv()
-                      .batch(new Batch().put(key, key).get(("{batch/" + i + "}").getBytes(UTF_8))))
-              .extracting(BatchResult::error)
-              .containsExactly(null, ErrorCode.NOT_FOUND);
-        });
+    repeat(i -> {
+      byte[] key = ("batch/" + i).getBytes(UTF_8);
+      assertThat(
+              direct
+                  .kv()
+                  .batch(new Batch().put(key, key).get(("{batch/" + i + "}").getBytes(UTF_8))))
+          .extracting(BatchResult::error)
+          .containsExactly(null, ErrorCode.NOT_FOUND);
+    });
     repeat(i -> lock());
     repeat(i -> lock());
   }
@@ -164,19 +162,16 @@ final class RetryingLoad implements AutoCloseable {
           stream
               .get()
               .next(Duration.ofMillis(200))
-              .ifPresent(
-                  event -> {
-                    for (WatchEvent.Change change : event.changes()) {
-                      assertThat(change.put().version())
-                          .as("%s", event)
-                          .isEqualTo(seen.merge(change.put().keyText(), 1L, Long::sum));
-                    }
-                    if (events.incrementAndGet() % eventsPerStream == 0) {
-                      stream
-                          .getAndSet(client.kv().watch(request.after(event.resumeToken())))
-                          .close();
-                    }
-                  });
+              .ifPresent(event -> {
+                for (WatchEvent.Change change : event.changes()) {
+                  assertThat(change.put().version())
+                      .as("%s", event)
+                      .isEqualTo(seen.merge(change.put().keyText(), 1L, Long::sum));
+                }
+                if (events.incrementAndGet() % eventsPerStream == 0) {
+                  stream.getAndSet(client.kv().watch(request.after(event.resumeToken()))).close();
+                }
+              });
           return true;
         },
         ended -> stream.get().close());

@@ -113,11 +113,10 @@ final class TwinWrites {
     return Call.json(
         "/v1/batch",
         someKeys().stream()
-            .map(
-                key ->
-                    random.nextInt(4) == 0
-                        ? "{'delete':{'key':'%s'}}".formatted(key)
-                        : "{'put':{'key':'%s','value':'%s'}}".formatted(key, value()))
+            .map(key ->
+                random.nextInt(4) == 0
+                    ? "{'delete':{'key':'%s'}}".formatted(key)
+                    : "{'put':{'key':'%s','value':'%s'}}".formatted(key, value()))
             .collect(Collectors.joining(",", "{'operations':[", "]}")));
   }
 

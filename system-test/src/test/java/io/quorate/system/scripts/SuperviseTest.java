@@ -79,15 +79,15 @@ final class SuperviseTest {
         JavaProgram.compile(
             "Killed",
             """
-        public class Killed {
-          public static void main(String[] arguments) throws Exception {
-            var server = new ProcessBuilder("setsid", "sleep", "600");
-            server.environment().putAll(io.quorate.system.harness.Supervisor.marks());
-            server.start();
-            Runtime.getRuntime().halt(0);
-          }
-        }
-        """);
+            public class Killed {
+              public static void main(String[] arguments) throws Exception {
+                var server = new ProcessBuilder("setsid", "sleep", "600");
+                server.environment().putAll(io.quorate.system.harness.Supervisor.marks());
+                server.start();
+                Runtime.getRuntime().halt(0);
+              }
+            }
+            """);
     runs.run(
             "unset ${!SYSTEM_TEST_MARK_*}; '%s/bin/java' -cp '%s:%s' Killed"
                 .formatted(System.getProperty("java.home"), program.classes(), program.classPath()))

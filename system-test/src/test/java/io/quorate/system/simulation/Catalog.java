@@ -84,11 +84,10 @@ final class Catalog {
     routes.put(place, new Route(route(place).groupId(), newEpoch));
     records
         .get(place.tenantId())
-        .replaceAll(
-            route ->
-                route.getFirstShard() <= place.shard() && place.shard() <= route.getLastShard()
-                    ? route.toBuilder().setEpoch(newEpoch).build()
-                    : route);
+        .replaceAll(route ->
+            route.getFirstShard() <= place.shard() && place.shard() <= route.getLastShard()
+                ? route.toBuilder().setEpoch(newEpoch).build()
+                : route);
     table = table();
   }
 

@@ -40,11 +40,9 @@ final class Cluster {
     this.network = new SimulatedNetwork(world, rates);
     this.mistake = mistake;
     this.usesMapDb = usesMapDb;
-    groupIds.forEach(
-        group ->
-            references.put(
-                group,
-                new ReferenceGroup(world, group, other -> reference(other).state(), serial)));
+    groupIds.forEach(group ->
+        references.put(
+            group, new ReferenceGroup(world, group, other -> reference(other).state(), serial)));
     this.catalog = new Catalog(world, groupIds, hasTransactions);
     for (String id : NODES) {
       nodes.put(id, new SimulatedNode(this, id, home));
@@ -116,12 +114,11 @@ final class Cluster {
   List<ReferenceState.Row> rowsOf(int tenantId) {
     return catalog.routes().stream()
         .filter(route -> route.getKey().tenantId() == tenantId)
-        .flatMap(
-            route ->
-                reference(route.getValue().groupId())
-                    .state()
-                    .at(route.getKey(), "", "", Long.MAX_VALUE)
-                    .stream())
+        .flatMap(route ->
+            reference(route.getValue().groupId())
+                .state()
+                .at(route.getKey(), "", "", Long.MAX_VALUE)
+                .stream())
         .toList();
   }
 

@@ -121,11 +121,10 @@ final class Engine {
     @Override
     public void forEach(KeySink sink) {
       int[] rows = new int[1];
-      view.forEach(
-          (key, versions) -> {
-            boolean isLost = losesRows ? rows[0]++ == 5 : versions.get(0).isDeleted();
-            return isLost || sink.accept(key, losesRows ? versions : List.of(versions.get(0)));
-          });
+      view.forEach((key, versions) -> {
+        boolean isLost = losesRows ? rows[0]++ == 5 : versions.get(0).isDeleted();
+        return isLost || sink.accept(key, losesRows ? versions : List.of(versions.get(0)));
+      });
     }
 
     @Override

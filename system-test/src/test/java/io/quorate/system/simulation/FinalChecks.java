@@ -76,10 +76,8 @@ final class FinalChecks {
     for (int tenantId : Catalog.TENANTS) {
       cluster.rowsOf(tenantId).stream()
           .filter(row -> !RandomTxns.isOwn(row.key()) && !row.key().startsWith(ExpiryCalls.PREFIX))
-          .forEach(
-              row ->
-                  stored.put(
-                      SimulatedKeys.named(tenantId, row.key()), String.valueOf(row.value())));
+          .forEach(row ->
+              stored.put(SimulatedKeys.named(tenantId, row.key()), String.valueOf(row.value())));
     }
     List<String> contradictions = FinalReads.contradictions(history, stored);
     world.require(
@@ -121,12 +119,11 @@ final class FinalChecks {
           .deletions()
           .forEach((key, count) -> done.merge("t" + key, count, Integer::sum));
     }
-    done.forEach(
-        (key, count) ->
-            world.require(
-                count <= asked.getOrDefault(key, 0),
-                Invariant.NOTHING_IS_APPLIED_TWICE,
-                () -> key + " was deleted " + count + " times, asked " + asked.get(key)));
+    done.forEach((key, count) ->
+        world.require(
+            count <= asked.getOrDefault(key, 0),
+            Invariant.NOTHING_IS_APPLIED_TWICE,
+            () -> key + " was deleted " + count + " times, asked " + asked.get(key)));
   }
 
   /** Every replica holds what the log says, now and back to each tenant's compact revision. */

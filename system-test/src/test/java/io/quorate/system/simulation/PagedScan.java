@@ -87,18 +87,17 @@ final class PagedScan {
             client::next);
     scanner
         .next(new Scanner.Budget(limit, 1 << 20, world.nowNanos() + 100 * MS, timeout))
-        .onComplete(
-            answer ->
-                watch.answered(
-                    answer,
-                    it -> {
-                      if (it.failed()) {
-                        ClientResults.of(world, it.cause());
-                        client.next();
-                      } else {
-                        took(scanner, it.result());
-                      }
-                    }));
+        .onComplete(answer ->
+            watch.answered(
+                answer,
+                it -> {
+                  if (it.failed()) {
+                    ClientResults.of(world, it.cause());
+                    client.next();
+                  } else {
+                    took(scanner, it.result());
+                  }
+                }));
   }
 
   private Scanner begin(SimulatedGateway gateway) {
@@ -144,10 +143,9 @@ final class PagedScan {
     all.putAll(read);
     return IntStream.range(0, Catalog.SHARDS)
         .mapToObj(shard -> new Place(client.tenantId(), shard))
-        .filter(
-            place ->
-                all.entrySet().stream()
-                    .allMatch(group -> ownedSince(place, group.getKey(), group.getValue()) == 0))
+        .filter(place ->
+            all.entrySet().stream()
+                .allMatch(group -> ownedSince(place, group.getKey(), group.getValue()) == 0))
         .count();
   }
 

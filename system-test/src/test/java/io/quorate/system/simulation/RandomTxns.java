@@ -124,13 +124,12 @@ record RandomTxns(SimulatedClient client) {
     ExpiryCalls expiry = new ExpiryCalls(client);
     List<TxnStep> puts =
         keys(ExpiryCalls.PREFIX, 2).stream()
-            .map(
-                key ->
-                    put(
-                        key,
-                        world().chance(600)
-                            ? Lifetime.ofTtl(1_000)
-                            : expiry.lifetime(ReferenceState.text(key))))
+            .map(key ->
+                put(
+                    key,
+                    world().chance(600)
+                        ? Lifetime.ofTtl(1_000)
+                        : expiry.lifetime(ReferenceState.text(key))))
             .toList();
     Compare few =
         new Compare.OfKeys(
@@ -149,10 +148,8 @@ record RandomTxns(SimulatedClient client) {
             ? keys(ExpiryCalls.PREFIX, 2).stream()
             : read.entries().stream().map(Entry::key).limit(1L + world().below(3));
     return unconditional(
-        keys.<TxnStep>map(
-                key ->
-                    new TxnStep.Expire(
-                        key, world().chance(300) ? 0 : world().between(1_000, 3_000)))
+        keys.<TxnStep>map(key ->
+                new TxnStep.Expire(key, world().chance(300) ? 0 : world().between(1_000, 3_000)))
             .toList());
   }
 

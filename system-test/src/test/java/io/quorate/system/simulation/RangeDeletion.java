@@ -56,28 +56,27 @@ final class RangeDeletion {
             range.end(),
             1 + world.below(2),
             called + timeout)
-        .onComplete(
-            answer ->
-                watch.answered(
-                    answer,
-                    it -> {
-                      if (it.result() instanceof Outcome.Deleted deleted) {
-                        record(
-                            shard,
-                            called,
-                            deleted.count() == 0
-                                ? new Result.Absent()
-                                : new Result.Unknown("one of several"));
-                        step(deleted.more() ? shard : shard + 1);
-                      } else {
-                        Result result =
-                            it.succeeded()
-                                ? ClientResults.of(it.result())
-                                : ClientResults.of(world, it.cause());
-                        record(shard, called, result);
-                        client.next();
-                      }
-                    }));
+        .onComplete(answer ->
+            watch.answered(
+                answer,
+                it -> {
+                  if (it.result() instanceof Outcome.Deleted deleted) {
+                    record(
+                        shard,
+                        called,
+                        deleted.count() == 0
+                            ? new Result.Absent()
+                            : new Result.Unknown("one of several"));
+                    step(deleted.more() ? shard : shard + 1);
+                  } else {
+                    Result result =
+                        it.succeeded()
+                            ? ClientResults.of(it.result())
+                            : ClientResults.of(world, it.cause());
+                    record(shard, called, result);
+                    client.next();
+                  }
+                }));
   }
 
   private void record(int shard, long called, Result result) {

@@ -135,11 +135,10 @@ final class ReferenceCommits {
   ReferenceTxn start(int tenantId, BitSet shards) {
     NavigableMap<String, Row> rows = new TreeMap<>();
     shards.stream()
-        .forEach(
-            shard ->
-                state
-                    .at(new Place(tenantId, shard), "", "", Long.MAX_VALUE)
-                    .forEach(row -> rows.put(row.key(), row)));
+        .forEach(shard ->
+            state
+                .at(new Place(tenantId, shard), "", "", Long.MAX_VALUE)
+                .forEach(row -> rows.put(row.key(), row)));
     return new ReferenceTxn(
         rows, (key, leaseId) -> state.mayHaveLease(SimulatedKeys.placeOf(tenantId, key), leaseId));
   }
@@ -329,10 +328,8 @@ final class ReferenceCommits {
         .allMatch(id -> committed.contains(id) || confirm.getAbortsList().contains(id))) {
       return;
     }
-    inDoubt.forEach(
-        id ->
-            world.count(
-                committed.contains(id) ? Coverage.RECOVERED_COMMIT : Coverage.RECOVERED_ABORT));
+    inDoubt.forEach(id ->
+        world.count(committed.contains(id) ? Coverage.RECOVERED_COMMIT : Coverage.RECOVERED_ABORT));
     long before = state.revision();
     for (TxnRecord decision : confirm.getCommitsList()) {
       Intent stage = intents.get(decision.getId());

@@ -106,11 +106,10 @@ final class ReferenceGroup {
           .ifPresent(what -> world.broken(Invariant.NOTHING_ENDS_EARLY, groupId + ": " + what));
       state
           .twiceWritten()
-          .ifPresent(
-              value ->
-                  world.broken(
-                      Invariant.NOTHING_IS_APPLIED_TWICE,
-                      "group " + groupId + " has " + value + " at index " + index + " and before"));
+          .ifPresent(value ->
+              world.broken(
+                  Invariant.NOTHING_IS_APPLIED_TWICE,
+                  "group " + groupId + " has " + value + " at index " + index + " and before"));
     }
     outcomes.add(expected);
     world.note(groupId, "committed", kinds.toString(), index);

@@ -112,11 +112,8 @@ final class ReferenceMoves {
   long held(IntPredicate tenants, long wanted) {
     return Catalog.TENANTS.stream()
         .filter(tenants::test)
-        .mapToLong(
-            id ->
-                isPaused(id)
-                    ? 0
-                    : of(id).isIn(MOVE_PHASE_EXPORTING) ? of(id).firstRevision : wanted)
+        .mapToLong(id ->
+            isPaused(id) ? 0 : of(id).isIn(MOVE_PHASE_EXPORTING) ? of(id).firstRevision : wanted)
         .reduce(wanted, Math::min);
   }
 
@@ -229,29 +226,24 @@ final class ReferenceMoves {
     for (Place place : attempt.places(true)) {
       require(contents(source, place).equals(contents(state, place)), "the keys of " + place);
     }
-    source.leases.forEach(
-        (name, lease) ->
-            require(
-                !attempt.takes(name)
-                    || lease.equals(Lease.ENDING)
-                    || attempt.leases.containsKey(name),
-                name.toString()));
-    source.tenantsOfRequests.forEach(
-        (id, tenantId) ->
-            require(
-                tenantId != attempt.move.getTenantId() || state.answers.containsKey(id),
-                id.toString()));
+    source.leases.forEach((name, lease) ->
+        require(
+            !attempt.takes(name) || lease.equals(Lease.ENDING) || attempt.leases.containsKey(name),
+            name.toString()));
+    source.tenantsOfRequests.forEach((id, tenantId) ->
+        require(
+            tenantId != attempt.move.getTenantId() || state.answers.containsKey(id),
+            id.toString()));
   }
 
   private static List<String> contents(ReferenceState group, Place place) {
     return rows(group, place).stream()
-        .map(
-            row ->
-                row
-                    + " "
-                    + group.endOf(place, row.key()).leaseId()
-                    + " "
-                    + (group.endOf(place, row.key()).expiresAtMs() > 0))
+        .map(row ->
+            row
+                + " "
+                + group.endOf(place, row.key()).leaseId()
+                + " "
+                + (group.endOf(place, row.key()).expiresAtMs() > 0))
         .toList();
   }
 
@@ -288,11 +280,10 @@ final class ReferenceMoves {
       }
     }
     attempt.phase = isTarget == (epoch != 0) ? MOVE_PHASE_KEEPING : MOVE_PHASE_DROPPING;
-    state.leases.replaceAll(
-        (name, lease) ->
-            name.tenantId() != tenantId || lease.equals(Lease.ENDING)
-                ? lease
-                : new Lease(lease.ttlMs(), lease.expiresAtMs() + pauseMs, lease.bornNanos()));
+    state.leases.replaceAll((name, lease) ->
+        name.tenantId() != tenantId || lease.equals(Lease.ENDING)
+            ? lease
+            : new Lease(lease.ttlMs(), lease.expiresAtMs() + pauseMs, lease.bornNanos()));
     state.resumeExpiry(tenantId);
   }
 
@@ -304,21 +295,18 @@ final class ReferenceMoves {
     state
         .leases
         .entrySet()
-        .removeIf(
-            own ->
-                own.getKey().tenantId() == tenantId
-                    && (own.getValue().equals(Lease.ENDING)
-                        || (attempt.takes(own.getKey())
-                            && !attempt.leases.containsKey(own.getKey()))));
-    attempt.leases.forEach(
-        (name, lease) -> {
-          Lease own = state.leases.get(name);
-          if (own == null
-              ? !hasOthers || LeaseIds.isOfShard(name.leaseId())
-              : own.expiresAtMs() <= lease.expiresAtMs()) {
-            state.leases.put(name, lease);
-          }
-        });
+        .removeIf(own ->
+            own.getKey().tenantId() == tenantId
+                && (own.getValue().equals(Lease.ENDING)
+                    || (attempt.takes(own.getKey()) && !attempt.leases.containsKey(own.getKey()))));
+    attempt.leases.forEach((name, lease) -> {
+      Lease own = state.leases.get(name);
+      if (own == null
+          ? !hasOthers || LeaseIds.isOfShard(name.leaseId())
+          : own.expiresAtMs() <= lease.expiresAtMs()) {
+        state.leases.put(name, lease);
+      }
+    });
     for (int shard = 0; shard < Catalog.SHARDS; shard++) {
       Place place = new Place(tenantId, shard);
       rows(state, place).stream()

@@ -311,16 +311,14 @@ final class ReferenceState {
 
   private void expire(long upToMs, int limit) {
     List<Due> due = new ArrayList<>();
-    ends.forEach(
-        (place, keysOfPlace) ->
-            keysOfPlace.forEach(
-                (key, end) -> {
-                  if (end.expiresAtMs() > 0
-                      && end.expiresAtMs() <= upToMs
-                      && !parked.contains(new Parked(place, key))) {
-                    due.add(new Due(place, key, end));
-                  }
-                }));
+    ends.forEach((place, keysOfPlace) ->
+        keysOfPlace.forEach((key, end) -> {
+          if (end.expiresAtMs() > 0
+              && end.expiresAtMs() <= upToMs
+              && !parked.contains(new Parked(place, key))) {
+            due.add(new Due(place, key, end));
+          }
+        }));
     due.sort(
         Comparator.comparingLong((Due each) -> each.end().expiresAtMs())
             .thenComparingInt(each -> each.place().tenantId())
@@ -328,11 +326,10 @@ final class ReferenceState {
             .thenComparing(Due::key));
     List<LeaseName> over =
         leases.entrySet().stream()
-            .filter(
-                entry ->
-                    entry.getValue().expiresAtMs() <= upToMs
-                        && !moves.isPaused(entry.getKey().tenantId())
-                        && !commits.pins(entry.getKey()))
+            .filter(entry ->
+                entry.getValue().expiresAtMs() <= upToMs
+                    && !moves.isPaused(entry.getKey().tenantId())
+                    && !commits.pins(entry.getKey()))
             .map(Map.Entry::getKey)
             .toList();
     if (due.isEmpty() && over.isEmpty()) {

@@ -96,11 +96,10 @@ final class ReferenceTxn {
 
   private long sum(Compare.OfKeys keys) {
     return range(keys.key(), keys.end()).stream()
-        .mapToLong(
-            row ->
-                keys.sum() == Compare.Sum.COUNT
-                    ? 1
-                    : RangeDigest.of(SimulatedKeys.bytes(row.key()), row.mod()))
+        .mapToLong(row ->
+            keys.sum() == Compare.Sum.COUNT
+                ? 1
+                : RangeDigest.of(SimulatedKeys.bytes(row.key()), row.mod()))
         .sum();
   }
 

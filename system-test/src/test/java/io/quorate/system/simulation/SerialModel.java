@@ -129,13 +129,12 @@ final class SerialModel {
   private NavigableMap<String, Row> rows(int tenantId) {
     NavigableMap<String, Row> rows = new TreeMap<>();
     keys(tenantId)
-        .forEach(
-            (key, values) -> {
-              Value last = values.get(values.size() - 1);
-              if (last.text != null) {
-                rows.put(key, new Row(key, last.text, last.revision, 0, 0));
-              }
-            });
+        .forEach((key, values) -> {
+          Value last = values.get(values.size() - 1);
+          if (last.text != null) {
+            rows.put(key, new Row(key, last.text, last.revision, 0, 0));
+          }
+        });
     return rows;
   }
 
@@ -144,10 +143,9 @@ final class SerialModel {
     Request request =
         parts.stream()
             .flatMap(Txn::steps)
-            .flatMap(
-                step ->
-                    Stream.ofNullable(
-                        step instanceof TxnStep.Get get ? requests.get(text(get.key())) : null))
+            .flatMap(step ->
+                Stream.ofNullable(
+                    step instanceof TxnStep.Get get ? requests.get(text(get.key())) : null))
             .findFirst()
             .orElseThrow();
     world.note("model", "commits", request.name, parts.size());
@@ -177,20 +175,18 @@ final class SerialModel {
       Request request, Place place, Map<String, ReferenceTxn.Write> ofGroup, ShardPosition at) {
     Map<String, String> wanted = new TreeMap<>();
     Map<String, String> written = new TreeMap<>();
-    request.writes.forEach(
-        (key, value) -> {
-          if (SimulatedKeys.placeOf(request.tenantId, key).equals(place)) {
-            wanted.put(key, String.valueOf(value.text));
-            value.ownerEpoch = at.ownerEpoch();
-            value.revision = at.revision();
-          }
-        });
-    ofGroup.forEach(
-        (key, write) -> {
-          if (SimulatedKeys.placeOf(request.tenantId, key).equals(place)) {
-            written.put(key, String.valueOf(write.value()));
-          }
-        });
+    request.writes.forEach((key, value) -> {
+      if (SimulatedKeys.placeOf(request.tenantId, key).equals(place)) {
+        wanted.put(key, String.valueOf(value.text));
+        value.ownerEpoch = at.ownerEpoch();
+        value.revision = at.revision();
+      }
+    });
+    ofGroup.forEach((key, write) -> {
+      if (SimulatedKeys.placeOf(request.tenantId, key).equals(place)) {
+        written.put(key, String.valueOf(write.value()));
+      }
+    });
     world.require(
         wanted.equals(written),
         Invariant.STRICTLY_SERIALIZABLE,
@@ -252,11 +248,10 @@ final class SerialModel {
       }
       List<String> included =
           request.writes.entrySet().stream()
-              .filter(
-                  write ->
-                      includes(
-                          position.get(SimulatedKeys.placeOf(tenantId, write.getKey())),
-                          write.getValue()))
+              .filter(write ->
+                  includes(
+                      position.get(SimulatedKeys.placeOf(tenantId, write.getKey())),
+                      write.getValue()))
               .map(Map.Entry::getKey)
               .toList();
       world.require(

@@ -185,21 +185,20 @@ final class SimulatedClient {
             .dispatcher()
             .get(tenantId, SimulatedKeys.bytes(key), 0, false, false, called + timeout);
     gateway.counts(tenantId, future);
-    future.onComplete(
-        answer ->
-            watch.answered(
-                answer,
-                it -> {
-                  Result result =
-                      it.succeeded()
-                          ? ClientResults.of(it.result())
-                          : ClientResults.of(world, it.cause());
-                  if (it.result() instanceof ReadResult.Absent absent) {
-                    floors.told(place, floor, absent.revision());
-                  }
-                  record(key, new Action.Read(), called, result);
-                  done.run();
-                }));
+    future.onComplete(answer ->
+        watch.answered(
+            answer,
+            it -> {
+              Result result =
+                  it.succeeded()
+                      ? ClientResults.of(it.result())
+                      : ClientResults.of(world, it.cause());
+              if (it.result() instanceof ReadResult.Absent absent) {
+                floors.told(place, floor, absent.revision());
+              }
+              record(key, new Action.Read(), called, result);
+              done.run();
+            }));
   }
 
   private void readStale(String key) {
@@ -209,18 +208,17 @@ final class SimulatedClient {
     gateway
         .dispatcher()
         .get(tenantId, SimulatedKeys.bytes(key), 0, false, true, world.nowNanos() + timeout)
-        .onComplete(
-            answer ->
-                watch.answered(
-                    answer,
-                    it -> {
-                      if (it.failed()) {
-                        ClientResults.of(world, it.cause());
-                      } else if (ClientResults.of(it.result()) instanceof Result.Found found) {
-                        requireOwn(found.value());
-                      }
-                      next();
-                    }));
+        .onComplete(answer ->
+            watch.answered(
+                answer,
+                it -> {
+                  if (it.failed()) {
+                    ClientResults.of(world, it.cause());
+                  } else if (ClientResults.of(it.result()) instanceof Result.Found found) {
+                    requireOwn(found.value());
+                  }
+                  next();
+                }));
   }
 
   void write(String key, Action action, Runnable done) {
@@ -242,24 +240,23 @@ final class SimulatedClient {
             });
     Future<Outcome> future = send(gateway.dispatcher(), key, action, called + timeout);
     gateway.counts(tenantId, future);
-    future.onComplete(
-        answer ->
-            watch.answered(
-                answer,
-                it -> {
-                  Result result =
-                      it.succeeded()
-                          ? ClientResults.of(it.result())
-                          : ClientResults.of(world, it.cause());
-                  if (it.result() instanceof Outcome.Deleted deleted) {
-                    floors.told(place, floor, deleted.revision());
-                  }
-                  if (result instanceof Result.Written written) {
-                    floors.told(place, floor, written.revision());
-                  }
-                  record(key, action, called, result);
-                  done.run();
-                }));
+    future.onComplete(answer ->
+        watch.answered(
+            answer,
+            it -> {
+              Result result =
+                  it.succeeded()
+                      ? ClientResults.of(it.result())
+                      : ClientResults.of(world, it.cause());
+              if (it.result() instanceof Outcome.Deleted deleted) {
+                floors.told(place, floor, deleted.revision());
+              }
+              if (result instanceof Result.Written written) {
+                floors.told(place, floor, written.revision());
+              }
+              record(key, action, called, result);
+              done.run();
+            }));
   }
 
   private Future<Outcome> send(Dispatcher dispatcher, String key, Action action, long deadline) {
@@ -332,17 +329,16 @@ final class SimulatedClient {
     CallWatch watch = new CallWatch(world, process, gateway, name, timeout, this::next);
     Future<T> future = call.at(gateway, world.nowNanos() + timeout);
     gateway.counts(tenantId, future);
-    future.onComplete(
-        answer ->
-            watch.answered(
-                answer,
-                it -> {
-                  if (it.succeeded()) {
-                    answered.accept(it.result());
-                  } else {
-                    var unused = ClientResults.of(world, it.cause());
-                  }
-                  next();
-                }));
+    future.onComplete(answer ->
+        watch.answered(
+            answer,
+            it -> {
+              if (it.succeeded()) {
+                answered.accept(it.result());
+              } else {
+                var unused = ClientResults.of(world, it.cause());
+              }
+              next();
+            }));
   }
 }

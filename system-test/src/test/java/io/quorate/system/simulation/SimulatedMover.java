@@ -134,18 +134,16 @@ final class SimulatedMover {
       var unused =
           driver
               .step(seen, world.chance(600))
-              .whenComplete(
-                  (pace, error) -> {
-                    if (error != null && !(GrpcFailure.unwrap(error) instanceof QuorateException)) {
-                      world.broken(
-                          Invariant.NOTHING_ELSE_IS_THROWN, InvariantViolation.stackOf(error));
-                    }
-                    process.soon("disturbs", () -> strike.ifPresent(this::disturb));
-                    process.after(
-                        world.between(0, pace == MoveDriver.Pace.AT_ONCE ? 3 * MS : 20 * MS),
-                        "steps",
-                        this::step);
-                  });
+              .whenComplete((pace, error) -> {
+                if (error != null && !(GrpcFailure.unwrap(error) instanceof QuorateException)) {
+                  world.broken(Invariant.NOTHING_ELSE_IS_THROWN, InvariantViolation.stackOf(error));
+                }
+                process.soon("disturbs", () -> strike.ifPresent(this::disturb));
+                process.after(
+                    world.between(0, pace == MoveDriver.Pace.AT_ONCE ? 3 * MS : 20 * MS),
+                    "steps",
+                    this::step);
+              });
     }
 
     private void disturb(Runnable fault) {
@@ -199,26 +197,25 @@ final class SimulatedMover {
       }
       var unused =
           MoveService.call(leader.group(), call, 1 + world.below(12))
-              .whenComplete(
-                  (result, error) -> {
-                    boolean isFinal =
-                        error == null
-                            || !(GrpcFailure.unwrap(error) instanceof QuorateException known)
-                            || known.code() == ErrorCode.CONFLICT;
-                    if (isFinal && !cluster.network().loses(leader.nodeId(), nodeId)) {
-                      process.after(
-                          cluster.network().delayNanos(),
-                          "move reply",
-                          () -> {
-                            if (error == null) {
-                              phase = result.hasStatus() ? result.getStatus().getPhase() : phase;
-                              reply.complete(Sabotage.reply(cluster.mistake(), result));
-                            } else {
-                              reply.completeExceptionally(error);
-                            }
-                          });
-                    }
-                  });
+              .whenComplete((result, error) -> {
+                boolean isFinal =
+                    error == null
+                        || !(GrpcFailure.unwrap(error) instanceof QuorateException known)
+                        || known.code() == ErrorCode.CONFLICT;
+                if (isFinal && !cluster.network().loses(leader.nodeId(), nodeId)) {
+                  process.after(
+                      cluster.network().delayNanos(),
+                      "move reply",
+                      () -> {
+                        if (error == null) {
+                          phase = result.hasStatus() ? result.getStatus().getPhase() : phase;
+                          reply.complete(Sabotage.reply(cluster.mistake(), result));
+                        } else {
+                          reply.completeExceptionally(error);
+                        }
+                      });
+                }
+              });
     }
 
     @Override

@@ -148,14 +148,13 @@ final class SimulatedNode {
       process.kill();
       disks
           .values()
-          .forEach(
-              disk -> {
-                if (powerLost) {
-                  disk.powerLost(world);
-                } else {
-                  disk.processKilled();
-                }
-              });
+          .forEach(disk -> {
+            if (powerLost) {
+              disk.powerLost(world);
+            } else {
+              disk.processKilled();
+            }
+          });
       engine.crash(replicas.values());
       replicas.clear();
       cluster.connectionsLost(id);

@@ -77,14 +77,13 @@ final class SimulatedPeers implements TxnPeers {
     return TxnSabotage.reply(
         cluster.mistake(),
         call,
-        reply.whenComplete(
-            (result, error) -> {
-              if (error != null) {
-                leaders.remove(call.getGroupId());
-              } else if (result.getAbortedCount() > 0) {
-                world.count(Coverage.ORPHANED_INTENT);
-              }
-            }));
+        reply.whenComplete((result, error) -> {
+          if (error != null) {
+            leaders.remove(call.getGroupId());
+          } else if (result.getAbortedCount() > 0) {
+            world.count(Coverage.ORPHANED_INTENT);
+          }
+        }));
   }
 
   /** Injects faults that random ones seldom add up to, and returns the call's extra delay. */
@@ -167,25 +166,24 @@ final class SimulatedPeers implements TxnPeers {
         replica == null || !replica.raft().isLeader()
             ? CompletableFuture.failedStage(ErrorCode.NOT_LEADER.error("not here"))
             : TxnSabotage.serve(cluster, replica.group(), call);
-    served.whenComplete(
-        (result, error) -> {
-          if (error != null
-              && !(GrpcFailure.unwrap(error) instanceof QuorateException known
-                  && known.code() != ErrorCode.INTERNAL)) {
-            world.broken(Invariant.NOTHING_ELSE_IS_THROWN, InvariantViolation.stackOf(error));
-          }
-          if (!loses(nodeId, process.id())) {
-            process.after(
-                cluster.network().delayNanos(),
-                "txn reply",
-                () -> {
-                  if (error == null) {
-                    reply.complete(result);
-                  } else {
-                    reply.completeExceptionally(error);
-                  }
-                });
-          }
-        });
+    served.whenComplete((result, error) -> {
+      if (error != null
+          && !(GrpcFailure.unwrap(error) instanceof QuorateException known
+              && known.code() != ErrorCode.INTERNAL)) {
+        world.broken(Invariant.NOTHING_ELSE_IS_THROWN, InvariantViolation.stackOf(error));
+      }
+      if (!loses(nodeId, process.id())) {
+        process.after(
+            cluster.network().delayNanos(),
+            "txn reply",
+            () -> {
+              if (error == null) {
+                reply.complete(result);
+              } else {
+                reply.completeExceptionally(error);
+              }
+            });
+      }
+    });
   }
 }

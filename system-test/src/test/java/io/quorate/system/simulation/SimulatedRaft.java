@@ -211,12 +211,11 @@ final class SimulatedRaft implements FakeReplica {
     reply(append, true, 0);
     if (disk.syncedIndex() < index) {
       long term = disk.term;
-      sync(
-          () -> {
-            if (disk.term == term && role == Role.FOLLOWER) {
-              reply(append, true, 0);
-            }
-          });
+      sync(() -> {
+        if (disk.term == term && role == Role.FOLLOWER) {
+          reply(append, true, 0);
+        }
+      });
     }
   }
 

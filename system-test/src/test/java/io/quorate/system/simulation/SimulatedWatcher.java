@@ -146,19 +146,18 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
             known == null ? new WatchStart.Now() : new WatchStart.Resume(known.at.text()),
             () -> {}, // Tokens are no matter of the simulation.
             fresh)
-        .onComplete(
-            answer ->
-                watch.answered(
-                    answer,
-                    it -> {
-                      if (it.failed()) {
-                        failed(it.cause());
-                        again(fresh);
-                      } else {
-                        gateway.waits(() -> again(fresh));
-                        restless(fresh);
-                      }
-                    }));
+        .onComplete(answer ->
+            watch.answered(
+                answer,
+                it -> {
+                  if (it.failed()) {
+                    failed(it.cause());
+                    again(fresh);
+                  } else {
+                    gateway.waits(() -> again(fresh));
+                    restless(fresh);
+                  }
+                }));
   }
 
   private void failed(Throwable failure) {

@@ -175,10 +175,8 @@ final class Simulation {
   private boolean hasLocksOrExpiries() {
     return cluster.groupIds().stream()
             .map(id -> cluster.reference(id).state())
-            .anyMatch(
-                state ->
-                    !state.leases.isEmpty()
-                        || Catalog.TENANTS.stream().anyMatch(state.commits::has))
+            .anyMatch(state ->
+                !state.leases.isEmpty() || Catalog.TENANTS.stream().anyMatch(state.commits::has))
         || cluster.hasExpiringKeys();
   }
 

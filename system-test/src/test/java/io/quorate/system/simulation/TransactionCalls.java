@@ -108,13 +108,10 @@ final class TransactionCalls {
             .limit(8)
             .toList();
     return keys.stream()
-        .filter(
-            key ->
-                models()
-                    .anyMatch(
-                        model ->
-                            model.blocks(
-                                client.tenantId(), List.of(ReferenceLock.onKey(key, false)))))
+        .filter(key ->
+            models()
+                .anyMatch(model ->
+                    model.blocks(client.tenantId(), List.of(ReferenceLock.onKey(key, false)))))
         .findFirst()
         .orElse(keys.get(0));
   }
@@ -205,28 +202,24 @@ final class TransactionCalls {
     gateway
         .dispatcher()
         .transact(sent.origin(), request.txn, world.nowNanos() + timeout)
-        .onComplete(
-            response ->
-                watch.answered(
-                    response,
-                    it -> {
-                      if (it.result() instanceof Outcome.Committed outcome) {
-                        world.note(
-                            client.process().id(),
-                            "committed",
-                            request.name,
-                            outcome.transactionId());
-                        serial.judge(request, outcome);
-                        committed.accept(outcome);
-                      } else if (it.result() instanceof Outcome.StepRefused refused) {
-                        judge(request, refused);
-                        request.mayBeApplied = mayHaveBeenApplied;
-                        failed.run();
-                      } else {
-                        request.mayBeApplied = isUnknown(request, it) || mayHaveBeenApplied;
-                        again.run();
-                      }
-                    }));
+        .onComplete(response ->
+            watch.answered(
+                response,
+                it -> {
+                  if (it.result() instanceof Outcome.Committed outcome) {
+                    world.note(
+                        client.process().id(), "committed", request.name, outcome.transactionId());
+                    serial.judge(request, outcome);
+                    committed.accept(outcome);
+                  } else if (it.result() instanceof Outcome.StepRefused refused) {
+                    judge(request, refused);
+                    request.mayBeApplied = mayHaveBeenApplied;
+                    failed.run();
+                  } else {
+                    request.mayBeApplied = isUnknown(request, it) || mayHaveBeenApplied;
+                    again.run();
+                  }
+                }));
   }
 
   private void judge(Request request, Outcome.StepRefused refused) {

@@ -89,13 +89,12 @@ final class TxnSabotage {
     List<Compare> locked =
         before.read().stream()
             .filter(key -> cluster.mistake() == Mistake.RANGES_LOCK_EXISTING_KEYS)
-            .<Compare>map(
-                key ->
-                    new Compare.OfNumber(
-                        SimulatedKeys.bytes(key),
-                        Compare.Field.MOD_REVISION,
-                        Compare.Relation.GREATER_OR_EQUAL,
-                        0))
+            .<Compare>map(key ->
+                new Compare.OfNumber(
+                    SimulatedKeys.bytes(key),
+                    Compare.Field.MOD_REVISION,
+                    Compare.Relation.GREATER_OR_EQUAL,
+                    0))
             .toList();
     Operation fewer =
         new Operation.TransactShards(
@@ -113,14 +112,12 @@ final class TxnSabotage {
     return group
         .coordinator()
         .serve(call.build())
-        .thenApply(
-            reply ->
-                reply.hasVote()
-                    ? reply.toBuilder()
-                        .mergeVote(
-                            model.start(plain.tenantId(), part.shards()).vote(compares).build())
-                        .build()
-                    : reply);
+        .thenApply(reply ->
+            reply.hasVote()
+                ? reply.toBuilder()
+                    .mergeVote(model.start(plain.tenantId(), part.shards()).vote(compares).build())
+                    .build()
+                : reply);
   }
 
   /** Changes the reply to a frame of reads. */

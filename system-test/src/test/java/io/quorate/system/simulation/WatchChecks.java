@@ -36,14 +36,13 @@ final class WatchChecks {
       Map<String, Long> last = new HashMap<>();
       span.told().stream()
           .flatMap(transaction -> transaction.changes().stream())
-          .forEach(
-              change -> {
-                Long before = last.put(ReferenceState.text(change.key()), change.revision());
-                world.require(
-                    before == null || before < change.revision(),
-                    Invariant.WATCHES_TELL_THE_LOG,
-                    () -> watcher + " got revision " + change.revision() + " after " + before);
-              });
+          .forEach(change -> {
+            Long before = last.put(ReferenceState.text(change.key()), change.revision());
+            world.require(
+                before == null || before < change.revision(),
+                Invariant.WATCHES_TELL_THE_LOG,
+                () -> watcher + " got revision " + change.revision() + " after " + before);
+          });
       for (Map.Entry<String, Long> end : span.end().entrySet()) {
         String group = end.getKey();
         long start = span.start().getOrDefault(group, Long.MAX_VALUE);
@@ -116,21 +115,19 @@ final class WatchChecks {
 
   private static List<String> shown(NavigableMap<Long, List<Fact>> facts, boolean withBefore) {
     List<String> shown = new ArrayList<>();
-    facts.forEach(
-        (revision, ofRevision) -> {
-          List<String> changes =
-              ofRevision.stream()
-                  .map(
-                      fact ->
-                          shown(
-                              fact.row().key(),
-                              fact.row().value() == null ? null : fact.row(),
-                              withBefore,
-                              fact.before()))
-                  .sorted()
-                  .toList();
-          shown.add(revision + " " + changes);
-        });
+    facts.forEach((revision, ofRevision) -> {
+      List<String> changes =
+          ofRevision.stream()
+              .map(fact ->
+                  shown(
+                      fact.row().key(),
+                      fact.row().value() == null ? null : fact.row(),
+                      withBefore,
+                      fact.before()))
+              .sorted()
+              .toList();
+      shown.add(revision + " " + changes);
+    });
     return shown;
   }
 

@@ -52,13 +52,12 @@ final class HangWatchdog {
     StringBuilder text = new StringBuilder();
     Thread.getAllStackTraces().entrySet().stream()
         .sorted(Map.Entry.comparingByKey(Comparator.comparing(Thread::getName)))
-        .forEach(
-            thread -> {
-              text.append(thread.getKey().getName()).append('\n');
-              for (StackTraceElement frame : thread.getValue()) {
-                text.append("  at ").append(frame).append('\n');
-              }
-            });
+        .forEach(thread -> {
+          text.append(thread.getKey().getName()).append('\n');
+          for (StackTraceElement frame : thread.getValue()) {
+            text.append("  at ").append(frame).append('\n');
+          }
+        });
     return text.toString();
   }
 }

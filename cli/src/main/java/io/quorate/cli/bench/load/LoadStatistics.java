@@ -47,13 +47,12 @@ final class LoadStatistics {
 
   /** Moves the statistics since the last drain into the result. Called by one thread only. */
   void drainTo(LoadResult.Builder result) {
-    latencies.forEach(
-        (kind, recorder) -> {
-          Histogram interval = recorder.getIntervalHistogram();
-          if (interval.getTotalCount() > 0) {
-            result.add(kind, interval);
-          }
-        });
+    latencies.forEach((kind, recorder) -> {
+      Histogram interval = recorder.getIntervalHistogram();
+      if (interval.getTotalCount() > 0) {
+        result.add(kind, interval);
+      }
+    });
     errors.forEach((code, count) -> result.addErrors(code, count.sumThenReset()));
     notStarted.forEach((kind, count) -> result.addNotStarted(kind, count.sumThenReset()));
   }

@@ -83,12 +83,11 @@ public abstract class SocketLink implements Link {
     ChannelFuture unused =
         bootstrap
             .connect(server.host(), server.port())
-            .addListener(
-                result -> {
-                  if (!result.isSuccess()) {
-                    unreachable(result.cause());
-                  }
-                });
+            .addListener(result -> {
+              if (!result.isSuccess()) {
+                unreachable(result.cause());
+              }
+            });
   }
 
   private void unreachable(Throwable why) {
@@ -163,11 +162,10 @@ public abstract class SocketLink implements Link {
 
   @Override
   public final void close() {
-    loop.execute(
-        () -> {
-          closed = true;
-          drop("closed");
-        });
+    loop.execute(() -> {
+      closed = true;
+      drop("closed");
+    });
   }
 
   private final class Inbound extends ChannelInboundHandlerAdapter {

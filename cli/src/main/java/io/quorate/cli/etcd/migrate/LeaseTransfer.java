@@ -123,13 +123,12 @@ final class LeaseTransfer implements AutoCloseable {
     Map<Long, Lease> current = read();
     Set<Long> outdated = new HashSet<>();
     keys.granted()
-        .forEach(
-            (id, dueNanos) -> {
-              Lease now = current.get(id);
-              if (now == null || Math.abs(now.dueNanos() - dueNanos) > RENEWED_NANOS) {
-                outdated.add(id);
-              }
-            });
+        .forEach((id, dueNanos) -> {
+          Lease now = current.get(id);
+          if (now == null || Math.abs(now.dueNanos() - dueNanos) > RENEWED_NANOS) {
+            outdated.add(id);
+          }
+        });
     keys.granted().keySet().removeAll(outdated);
     // A lease can end behind a fence of roles, and its deletions may not have arrived yet.
     for (Leased ended : select(key -> !current.containsKey(key.lease()))) {
@@ -278,13 +277,12 @@ final class LeaseTransfer implements AutoCloseable {
   }
 
   private static CompletableFuture<?> ignoringAbsent(CompletableFuture<?> call) {
-    return call.exceptionallyCompose(
-        failure ->
-            (failure instanceof QuorateException ? failure : failure.getCause())
-                        instanceof QuorateException error
-                    && error.code() == ErrorCode.LEASE_NOT_FOUND
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(failure));
+    return call.exceptionallyCompose(failure ->
+        (failure instanceof QuorateException ? failure : failure.getCause())
+                    instanceof QuorateException error
+                && error.code() == ErrorCode.LEASE_NOT_FOUND
+            ? CompletableFuture.completedFuture(null)
+            : CompletableFuture.failedFuture(failure));
   }
 
   private static <T> void forAll(Collection<T> items, Function<T, CompletableFuture<?>> call) {

@@ -106,18 +106,17 @@ final class Migration implements AutoCloseable {
 
   /** Copies and compares, and follows until the thread is interrupted. */
   Report follow() {
-    return run(
-        mirror -> {
-          progress.say("following etcd; to switch, stop this command and run it with --switch");
-          while (true) {
-            catchUp(mirror);
-            try {
-              Thread.sleep(POLL_MS);
-            } catch (InterruptedException e) {
-              throw SourceCall.interrupted(e);
-            }
-          }
-        });
+    return run(mirror -> {
+      progress.say("following etcd; to switch, stop this command and run it with --switch");
+      while (true) {
+        catchUp(mirror);
+        try {
+          Thread.sleep(POLL_MS);
+        } catch (InterruptedException e) {
+          throw SourceCall.interrupted(e);
+        }
+      }
+    });
   }
 
   /** Runs the last step once both sides are equal, and begins again if changes were compacted. */
@@ -238,23 +237,21 @@ final class Migration implements AutoCloseable {
 
   /** Copies, compares and switches; {@code repoint} then moves the clients. */
   Report switchOver(Supplier<Fence> plan, boolean hasFullTtls, @Nullable Runnable repoint) {
-    return run(
-        mirror -> {
-          Fence fence = plan.get();
-          MigrationChecks.requireBelowFloor(state.parties(), source.revision());
-          SourceLeases sourceLeases = new SourceLeases(source, prefix);
-          try (LeaseTransfer leases =
-              new LeaseTransfer(client, target, sourceLeases, leased, hasFullTtls, progress::say)) {
-            long fencedNanos = handOver(mirror, fence, leases);
-            leases.handOver();
-            complete(repoint);
-            long pauseMs = msSince(fencedNanos);
-            checkAfterRepoint(fence);
-            warnOfChangedIds();
-            return new Report(
-                mirror.position(), keys, bytes, leased.granted().size(), pauseMs, true);
-          }
-        });
+    return run(mirror -> {
+      Fence fence = plan.get();
+      MigrationChecks.requireBelowFloor(state.parties(), source.revision());
+      SourceLeases sourceLeases = new SourceLeases(source, prefix);
+      try (LeaseTransfer leases =
+          new LeaseTransfer(client, target, sourceLeases, leased, hasFullTtls, progress::say)) {
+        long fencedNanos = handOver(mirror, fence, leases);
+        leases.handOver();
+        complete(repoint);
+        long pauseMs = msSince(fencedNanos);
+        checkAfterRepoint(fence);
+        warnOfChangedIds();
+        return new Report(mirror.position(), keys, bytes, leased.granted().size(), pauseMs, true);
+      }
+    });
   }
 
   /** Fences the source and completes the tenant, or does neither. Returns when the pause began. */

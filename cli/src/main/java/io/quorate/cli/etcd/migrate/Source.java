@@ -67,18 +67,13 @@ final class Source implements AutoCloseable {
 
   /** The commit index of Raft, which begins again when etcd is restored from a snapshot. */
   long raftIndex() {
-    return retried(
-        () -> {
-          // The read makes this member catch up first.
-          var unused =
-              once(
-                  "KV/Range",
-                  RangeRequest.newBuilder().setKey(ZERO).build(),
-                  RangeResponse.parser());
-          return once(
-                  "Maintenance/Status", EmptyRequest.getDefaultInstance(), StatusResponse.parser())
-              .getRaftIndex();
-        });
+    return retried(() -> {
+      // The read makes this member catch up first.
+      var unused =
+          once("KV/Range", RangeRequest.newBuilder().setKey(ZERO).build(), RangeResponse.parser());
+      return once("Maintenance/Status", EmptyRequest.getDefaultInstance(), StatusResponse.parser())
+          .getRaftIndex();
+    });
   }
 
   RangeResponse range(RangeRequest.Builder request) {
@@ -113,18 +108,17 @@ final class Source implements AutoCloseable {
 
   /** Makes calls concurrently, and returns their responses in order. */
   <R> List<R> callAll(String method, List<? extends Message> requests, Parser<R> parser) {
-    return retried(
-        () -> {
-          String signedIn = token();
-          List<SourceCall> calls = new ArrayList<>();
-          requests.forEach(request -> calls.add(link.start(method, request, signedIn, false)));
-          try {
-            return calls.stream().map(call -> await(call, parser)).toList();
-          } catch (SourceException e) {
-            calls.forEach(SourceCall::close);
-            throw e;
-          }
-        });
+    return retried(() -> {
+      String signedIn = token();
+      List<SourceCall> calls = new ArrayList<>();
+      requests.forEach(request -> calls.add(link.start(method, request, signedIn, false)));
+      try {
+        return calls.stream().map(call -> await(call, parser)).toList();
+      } catch (SourceException e) {
+        calls.forEach(SourceCall::close);
+        throw e;
+      }
+    });
   }
 
   /** Opens a stream. Use it within {@link #retried}. */

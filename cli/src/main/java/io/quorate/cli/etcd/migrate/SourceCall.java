@@ -50,15 +50,14 @@ final class SourceCall implements AutoCloseable {
   void start(HttpClient client, RequestOptions head, Message message, boolean staysOpen) {
     byte[] bytes = message.toByteArray();
     Buffer body = Buffer.buffer().appendByte((byte) 0).appendInt(bytes.length).appendBytes(bytes);
-    context.runOnContext(
-        now -> {
-          try {
-            var unused =
-                client.request(head).onComplete(open -> send(open, body, staysOpen), this::broke);
-          } catch (IllegalStateException closed) {
-            broke(closed);
-          }
-        });
+    context.runOnContext(now -> {
+      try {
+        var unused =
+            client.request(head).onComplete(open -> send(open, body, staysOpen), this::broke);
+      } catch (IllegalStateException closed) {
+        broke(closed);
+      }
+    });
   }
 
   private void send(HttpClientRequest open, Buffer body, boolean staysOpen) {
@@ -98,10 +97,9 @@ final class SourceCall implements AutoCloseable {
         CertificateFault.of(failure)
             .map(
                 fault -> new SourceException(GrpcStatus.UNKNOWN, fault.text() + "; check --cacert"))
-            .orElseGet(
-                () ->
-                    SourceException.unavailable(
-                        Objects.requireNonNullElse(failure.getMessage(), failure.toString()))));
+            .orElseGet(() ->
+                SourceException.unavailable(
+                    Objects.requireNonNullElse(failure.getMessage(), failure.toString()))));
   }
 
   /** Returns the next response, or null if no byte has arrived for the given time. */
@@ -150,12 +148,11 @@ final class SourceCall implements AutoCloseable {
   /** Cancels the call. A unary call whose response was read needs no closing. */
   @Override
   public void close() {
-    context.runOnContext(
-        now -> {
-          isClosed = true;
-          if (request != null) {
-            var unused = request.reset();
-          }
-        });
+    context.runOnContext(now -> {
+      isClosed = true;
+      if (request != null) {
+        var unused = request.reset();
+      }
+    });
   }
 }

@@ -77,12 +77,8 @@ final class SourceLeases {
       Collection<Long> ids, LongPredicate withKeys, Consumer<LeaseTimeToLiveResponse> sink) {
     List<LeaseTimeToLiveRequest> requests =
         ids.stream()
-            .map(
-                id ->
-                    LeaseTimeToLiveRequest.newBuilder()
-                        .setID(id)
-                        .setKeys(withKeys.test(id))
-                        .build())
+            .map(id ->
+                LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(withKeys.test(id)).build())
             .toList();
     for (int from = 0; from < requests.size(); from += CONCURRENT_CALLS) {
       var some = requests.subList(from, Math.min(requests.size(), from + CONCURRENT_CALLS));

@@ -60,15 +60,14 @@ final class SourceWatch implements AutoCloseable {
    * @throws SourceException with {@link SourceException#COMPACTED} if they are lost
    */
   List<Event> next() {
-    return source.retried(
-        () -> {
-          try {
-            return read();
-          } catch (SourceException e) {
-            close();
-            throw e;
-          }
-        });
+    return source.retried(() -> {
+      try {
+        return read();
+      } catch (SourceException e) {
+        close();
+        throw e;
+      }
+    });
   }
 
   private List<Event> read() {

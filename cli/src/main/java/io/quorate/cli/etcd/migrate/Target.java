@@ -171,15 +171,14 @@ final class Target implements AutoCloseable {
                 : Transaction.when().modRevision(marker, Relation.EQUAL, written))
             .then()
             .put(marker, migrationId);
-    batch.forEach(
-        (key, write) -> {
-          ByteString value = write.value();
-          var unused =
-              value == null
-                  ? operations.delete(key.toByteArray())
-                  : operations.put(
-                      key.toByteArray(), value.toByteArray(), new Lifetime(0, write.lease()));
-        });
+    batch.forEach((key, write) -> {
+      ByteString value = write.value();
+      var unused =
+          value == null
+              ? operations.delete(key.toByteArray())
+              : operations.put(
+                  key.toByteArray(), value.toByteArray(), new Lifetime(0, write.lease()));
+    });
     TransactionResult result = kv.commit(operations.build());
     if (!result.succeeded()) {
       throw overtaken();

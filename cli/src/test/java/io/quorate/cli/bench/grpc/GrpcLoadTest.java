@@ -58,13 +58,12 @@ class GrpcLoadTest {
   void writesWhatTheContractSays() throws Exception {
     Set<String> keys = ConcurrentHashMap.newKeySet();
     try (FakeGrpcServer server =
-        new FakeGrpcServer(
-            request -> {
-              PutRequest put = parsed(() -> PutRequest.parseFrom(request.message()));
-              keys.add(put.getKey().toStringUtf8());
-              assertThat(put.getValue().size()).isEqualTo(256);
-              return Answer.ok(PUT);
-            })) {
+        new FakeGrpcServer(request -> {
+          PutRequest put = parsed(() -> PutRequest.parseFrom(request.message()));
+          keys.add(put.getKey().toStringUtf8());
+          assertThat(put.getValue().size()).isEqualTo(256);
+          return Answer.ok(PUT);
+        })) {
       LoadResult result = run(server, workload(Mix.PUTS, 256), 8, 1_000);
       assertThat(result.operations()).isEqualTo(1_000);
       assertThat(result.errors()).isEmpty();
@@ -81,12 +80,11 @@ class GrpcLoadTest {
   void largeValuesWaitForTheServersWindows() throws Exception {
     AtomicInteger intact = new AtomicInteger();
     try (FakeGrpcServer server =
-        new FakeGrpcServer(
-            request -> {
-              PutRequest put = parsed(() -> PutRequest.parseFrom(request.message()));
-              intact.addAndGet(put.getValue().size() == 300_000 ? 1 : 0);
-              return Answer.ok(PUT);
-            })) {
+        new FakeGrpcServer(request -> {
+          PutRequest put = parsed(() -> PutRequest.parseFrom(request.message()));
+          intact.addAndGet(put.getValue().size() == 300_000 ? 1 : 0);
+          return Answer.ok(PUT);
+        })) {
       LoadResult result = run(server, workload(Mix.PUTS, 300_000), 4, 50);
       assertThat(result.operations()).isEqualTo(50);
       assertThat(intact).hasValue(50);
@@ -97,18 +95,17 @@ class GrpcLoadTest {
   void aScanThatMissesRowsIsAnError() throws Exception {
     AtomicInteger count = new AtomicInteger();
     try (FakeGrpcServer server =
-        new FakeGrpcServer(
-            request -> {
-              ScanRequest scan = parsed(() -> ScanRequest.parseFrom(request.message()));
-              assertThat(scan.getLimit()).isEqualTo(10);
-              assertThat(scan.getPrefix().toStringUtf8()).matches("b/\\{\\d{8}}/");
-              ScanResponse.Builder rows = ScanResponse.newBuilder();
-              int sent = count.incrementAndGet() % 2 == 0 ? 10 : 3;
-              for (int i = 0; i < sent; i++) {
-                rows.addKvsBuilder().setKey(scan.getPrefix()).setValue(scan.getPrefix());
-              }
-              return Answer.ok(rows.build().toByteArray());
-            })) {
+        new FakeGrpcServer(request -> {
+          ScanRequest scan = parsed(() -> ScanRequest.parseFrom(request.message()));
+          assertThat(scan.getLimit()).isEqualTo(10);
+          assertThat(scan.getPrefix().toStringUtf8()).matches("b/\\{\\d{8}}/");
+          ScanResponse.Builder rows = ScanResponse.newBuilder();
+          int sent = count.incrementAndGet() % 2 == 0 ? 10 : 3;
+          for (int i = 0; i < sent; i++) {
+            rows.addKvsBuilder().setKey(scan.getPrefix()).setValue(scan.getPrefix());
+          }
+          return Answer.ok(rows.build().toByteArray());
+        })) {
       LoadResult result = run(server, workload(Mix.SCANS, 16), 1, 100);
       assertThat(result.operations()).isEqualTo(50);
       assertThat(result.errors()).containsEntry("rows_missing", 50L);
@@ -119,16 +116,15 @@ class GrpcLoadTest {
   void refusalsAreCountedByCode() throws Exception {
     AtomicInteger count = new AtomicInteger();
     try (FakeGrpcServer server =
-        new FakeGrpcServer(
-            request -> {
-              GetRequest get = parsed(() -> GetRequest.parseFrom(request.message()));
-              assertThat(get.getKey().isEmpty()).isFalse();
-              return switch (count.incrementAndGet() % 3) {
-                case 0 -> Answer.error(5, "quorate-code", "not_found");
-                case 1 -> Answer.error(14);
-                default -> Answer.ok(PUT);
-              };
-            })) {
+        new FakeGrpcServer(request -> {
+          GetRequest get = parsed(() -> GetRequest.parseFrom(request.message()));
+          assertThat(get.getKey().isEmpty()).isFalse();
+          return switch (count.incrementAndGet() % 3) {
+            case 0 -> Answer.error(5, "quorate-code", "not_found");
+            case 1 -> Answer.error(14);
+            default -> Answer.ok(PUT);
+          };
+        })) {
       LoadResult result = run(server, workload(Mix.GETS, 16), 4, 300);
       assertThat(result.operations()).isEqualTo(100);
       assertThat(result.errors())
@@ -142,13 +138,12 @@ class GrpcLoadTest {
     AtomicInteger count = new AtomicInteger();
     FakeGrpcServer[] self = new FakeGrpcServer[1];
     try (FakeGrpcServer server =
-        new FakeGrpcServer(
-            request -> {
-              if (count.incrementAndGet() == 100) {
-                self[0].dropConnections();
-              }
-              return Answer.ok(PUT);
-            })) {
+        new FakeGrpcServer(request -> {
+          if (count.incrementAndGet() == 100) {
+            self[0].dropConnections();
+          }
+          return Answer.ok(PUT);
+        })) {
       self[0] = server;
       LoadResult result = run(server, workload(Mix.PUTS, 16), 4, 500);
       assertThat(result.errors().keySet()).isSubsetOf("connection_lost", "goaway_0");

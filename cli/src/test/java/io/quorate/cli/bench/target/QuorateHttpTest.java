@@ -117,13 +117,12 @@ class QuorateHttpTest {
           .containsExactly("can't refresh the access token: unavailable: not now");
       assertThat(credentials.get()).matches("Bearer t\\d+");
     }
-    assertThatThrownBy(
-            () ->
-                new RenewedToken(
-                    () -> {
-                      throw new QuorateException(ErrorCode.UNAUTHENTICATED, "no");
-                    },
-                    complaints::add))
+    assertThatThrownBy(() ->
+            new RenewedToken(
+                () -> {
+                  throw new QuorateException(ErrorCode.UNAUTHENTICATED, "no");
+                },
+                complaints::add))
         .isInstanceOf(QuorateException.class);
   }
 }

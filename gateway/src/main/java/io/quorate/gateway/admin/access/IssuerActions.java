@@ -88,14 +88,13 @@ public record IssuerActions(CatalogSource catalogs, CatalogClient client, Issuer
 
   private static List<IssuerRecord.Grant> records(List<IssuerInfo.Grant> grants) {
     return grants.stream()
-        .map(
-            grant ->
-                IssuerRecord.Grant.newBuilder()
-                    .setClaim(grant.claim())
-                    .setValue(grant.value())
-                    .setTenant(grant.tenant())
-                    .addAllRoles(grant.roles())
-                    .build())
+        .map(grant ->
+            IssuerRecord.Grant.newBuilder()
+                .setClaim(grant.claim())
+                .setValue(grant.value())
+                .setTenant(grant.tenant())
+                .addAllRoles(grant.roles())
+                .build())
         .toList();
   }
 
@@ -110,13 +109,9 @@ public record IssuerActions(CatalogSource catalogs, CatalogClient client, Issuer
         issuer.getAudience(),
         issuer.getUsernameClaim(),
         IssuerRecords.only(issuer, id -> catalogs.tenant(id).isPresent()).getGrantsList().stream()
-            .map(
-                grant ->
-                    new IssuerInfo.Grant(
-                        grant.getClaim(),
-                        grant.getValue(),
-                        grant.getTenant(),
-                        grant.getRolesList()))
+            .map(grant ->
+                new IssuerInfo.Grant(
+                    grant.getClaim(), grant.getValue(), grant.getTenant(), grant.getRolesList()))
             .toList(),
         Timestamps.of(issuer.getCreatedAtMs()),
         issuer.getSingleSignOn(),

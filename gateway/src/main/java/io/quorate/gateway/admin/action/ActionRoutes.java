@@ -109,30 +109,29 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
     Permission permission = action.permission();
     Route route = route(action.method(), action.path());
     boolean isRead = action.method().equals("GET");
-    route.handler(
-        context -> {
-          TracedRequest traced = TracedRequest.of(context.request());
-          if (traced != null) {
-            traced.nameAction(action.name());
-          }
-          Principal caller = access.require(context.request(), permission);
-          Q request = RequestReader.read(type, action, context);
-          Actor actor = RequestOrigin.of(context).actor(caller);
-          Call<Q> call =
-              new Call<>(request, caller, traced == null ? actor : traced.propagateTo(actor));
-          Future<R> done =
-              action.route().audit().isEmpty() || request.dryRun()
-                  ? handler.apply(call, context)
-                  : trail.recorded(
-                      event(action, context, call.actor()),
-                      call.outcome(),
-                      () -> handler.apply(call, context));
-          if (!isRead && !request.dryRun()) {
-            done = done.onComplete(ended -> onChange.run());
-          }
-          done.onComplete(
-              response -> respond.accept(context, response), failure -> fail(context, failure));
-        });
+    route.handler(context -> {
+      TracedRequest traced = TracedRequest.of(context.request());
+      if (traced != null) {
+        traced.nameAction(action.name());
+      }
+      Principal caller = access.require(context.request(), permission);
+      Q request = RequestReader.read(type, action, context);
+      Actor actor = RequestOrigin.of(context).actor(caller);
+      Call<Q> call =
+          new Call<>(request, caller, traced == null ? actor : traced.propagateTo(actor));
+      Future<R> done =
+          action.route().audit().isEmpty() || request.dryRun()
+              ? handler.apply(call, context)
+              : trail.recorded(
+                  event(action, context, call.actor()),
+                  call.outcome(),
+                  () -> handler.apply(call, context));
+      if (!isRead && !request.dryRun()) {
+        done = done.onComplete(ended -> onChange.run());
+      }
+      done.onComplete(
+          response -> respond.accept(context, response), failure -> fail(context, failure));
+    });
   }
 
   /**
@@ -152,14 +151,12 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
       Class<Q> type, Bodies bodies, int maxBytes, Function<Call<Q>, Future<R>> handler) {
     AdminAction<R> action = AdminAction.of(type);
     route(action.method(), action.path())
-        .handler(
-            context -> {
-              Exchange exchange = new Exchange(context.request(), CorrelationId.of(context));
-              exchange.letIn(access.require(context.request(), action.permission()).tenantId());
-              bodies.read(
-                  exchange, maxBytes, body -> context.put(RequestReader.BYTES, body).next());
-              context.request().resume();
-            });
+        .handler(context -> {
+          Exchange exchange = new Exchange(context.request(), CorrelationId.of(context));
+          exchange.letIn(access.require(context.request(), action.permission()).tenantId());
+          bodies.read(exchange, maxBytes, body -> context.put(RequestReader.BYTES, body).next());
+          context.request().resume();
+        });
     serve(
         type,
         (call, context) -> {

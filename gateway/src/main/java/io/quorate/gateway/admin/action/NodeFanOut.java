@@ -48,15 +48,14 @@ public final class NodeFanOut {
           nodes
               .call(nodeId, method, request.apply(nodeId), DEADLINE_MS)
               .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
-              .andThen(
-                  reply -> {
-                    if (reply.succeeded()) {
-                      replies.put(nodeId, reply.result());
-                      if (areSufficient.test(replies.values())) {
-                        result.tryComplete(new TreeMap<>(replies));
-                      }
-                    }
-                  }));
+              .andThen(reply -> {
+                if (reply.succeeded()) {
+                  replies.put(nodeId, reply.result());
+                  if (areSufficient.test(replies.values())) {
+                    result.tryComplete(new TreeMap<>(replies));
+                  }
+                }
+              }));
     }
     Future.join(pending).onComplete(ended -> result.tryComplete(replies));
     return result.future();

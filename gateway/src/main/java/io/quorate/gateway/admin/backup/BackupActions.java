@@ -126,14 +126,13 @@ public record BackupActions(
   Future<BackupInfo> find(Call<?> call, String backupId) {
     return client
         .backups(Methods.NODE_LIST_BACKUPS, backupId)
-        .map(
-            found -> {
-              if (!isOf(call.caller(), found.get(0))) {
-                throw ErrorCode.BACKUP_NOT_FOUND.error(
-                    "there is no backup " + backupId + "; `quorate backup list` lists them");
-              }
-              return found.get(0);
-            });
+        .map(found -> {
+          if (!isOf(call.caller(), found.get(0))) {
+            throw ErrorCode.BACKUP_NOT_FOUND.error(
+                "there is no backup " + backupId + "; `quorate backup list` lists them");
+          }
+          return found.get(0);
+        });
   }
 
   private Future<JobInfo> create(Call<CreateBackup> call) {
@@ -190,16 +189,15 @@ public record BackupActions(
       return Future.succeededFuture();
     }
     return list(caller)
-        .map(
-            all -> {
-              long own = all.stream().filter(backup -> !backup.scheduled()).count();
-              if (own >= MAX_OWNED) {
-                throw ErrorCode.CONFLICT.error(
-                    "backup limit reached: your tenant has %s manual backups; delete one first"
-                        .formatted(own));
-              }
-              return own;
-            });
+        .map(all -> {
+          long own = all.stream().filter(backup -> !backup.scheduled()).count();
+          if (own >= MAX_OWNED) {
+            throw ErrorCode.CONFLICT.error(
+                "backup limit reached: your tenant has %s manual backups; delete one first"
+                    .formatted(own));
+          }
+          return own;
+        });
   }
 
   Future<JobInfo> begin(Call<?> call, CatalogChange.Builder change) {

@@ -69,11 +69,10 @@ public record BackupStatusActions(BackupActions backups, CatalogClient client) {
             .filter(
                 loss -> found.tenants().stream().anyMatch(times -> mayHaveLostTimes(times, loss)))
             .limit(1)
-            .map(
-                loss ->
-                    new ArchiveLoss(
-                        "a file of the archive is lost, so some times can't be restored; make a new backup",
-                        loss.foundAt()))
+            .map(loss ->
+                new ArchiveLoss(
+                    "a file of the archive is lost, so some times can't be restored; make a new backup",
+                    loss.foundAt()))
             .toList();
     return new BackupStatus(
         found.checkedAt(),
@@ -113,10 +112,9 @@ public record BackupStatusActions(BackupActions backups, CatalogClient client) {
         .tenants()
         .find(backup.tenant())
         .map(TenantRecord::getTenantId)
-        .filter(
-            tenantId ->
-                BackupOwners.isOf(
-                    backup, catalog.getCluster().getClusterId(), backup.tenant(), tenantId))
+        .filter(tenantId ->
+            BackupOwners.isOf(
+                backup, catalog.getCluster().getClusterId(), backup.tenant(), tenantId))
         .ifPresent(work::setTenantId);
     return begin(call, work, call.request().priority());
   }

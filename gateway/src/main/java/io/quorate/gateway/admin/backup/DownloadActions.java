@@ -85,20 +85,18 @@ public record DownloadActions(BackupActions backups, NodeClient nodes, AuditTrai
 
   private Future<byte[]> relay(String node, TransferRequest next, HttpServerRequest request) {
     return piece(node, next, MAX_EMPTY_REPLIES)
-        .compose(
-            first -> {
-              long size =
-                  BackupEnvelope.sizeOf(
-                      first.substring(0, BackupEnvelope.HEAD_BYTES).toByteArray());
-              return new FileResponse(
-                      request,
-                      size,
-                      offset ->
-                          offset == 0
-                              ? Future.succeededFuture(first)
-                              : piece(node, next, MAX_EMPTY_REPLIES))
-                  .start();
-            })
+        .compose(first -> {
+          long size =
+              BackupEnvelope.sizeOf(first.substring(0, BackupEnvelope.HEAD_BYTES).toByteArray());
+          return new FileResponse(
+                  request,
+                  size,
+                  offset ->
+                      offset == 0
+                          ? Future.succeededFuture(first)
+                          : piece(node, next, MAX_EMPTY_REPLIES))
+              .start();
+        })
         // Frees the node's slot at once. If the call is lost, the node's idle timeout does.
         .onComplete(ended -> calls().call(node, next.toBuilder().setCancel(true)));
   }
@@ -110,10 +108,9 @@ public record DownloadActions(BackupActions backups, NodeClient nodes, AuditTrai
     }
     return calls()
         .call(node, next.toBuilder())
-        .compose(
-            reply ->
-                reply.getContent().isEmpty()
-                    ? piece(node, next, attempts - 1)
-                    : Future.succeededFuture(reply.getContent()));
+        .compose(reply ->
+            reply.getContent().isEmpty()
+                ? piece(node, next, attempts - 1)
+                : Future.succeededFuture(reply.getContent()));
   }
 }

@@ -23,21 +23,17 @@ record OwnBackups(CatalogClient client) {
             : backup.tenants().get(0).tenantId();
     return client
         .get(CatalogKeys.manualBackups(tenantId) + backup.backupId(), ManualBackup.parser())
-        .compose(
-            recorded ->
-                createdAtMs(caller)
-                    .map(atMs -> atMs.map(ms -> creator(caller, ms)))
-                    .map(
-                        own ->
-                            own.isPresent() && own.equals(recorded.map(ManualBackup::getCreator))))
-        .compose(
-            isOwn ->
-                isOwn
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(
-                        ErrorCode.PERMISSION_DENIED.error(
-                            "the role backup can delete only the backups that you have created; this one needs the role "
-                                + (caller.isStaff() ? "admin or operator" : "owner"))));
+        .compose(recorded ->
+            createdAtMs(caller)
+                .map(atMs -> atMs.map(ms -> creator(caller, ms)))
+                .map(own -> own.isPresent() && own.equals(recorded.map(ManualBackup::getCreator))))
+        .compose(isOwn ->
+            isOwn
+                ? Future.succeededFuture()
+                : Future.failedFuture(
+                    ErrorCode.PERMISSION_DENIED.error(
+                        "the role backup can delete only the backups that you have created; this one needs the role "
+                            + (caller.isStaff() ? "admin or operator" : "owner"))));
   }
 
   private static BackupCreator creator(Principal caller, long createdAtMs) {

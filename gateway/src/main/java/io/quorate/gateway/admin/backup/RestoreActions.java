@@ -82,33 +82,31 @@ public record RestoreActions(
         named == null
             ? ranges
                 .choose(call.caller(), request.source(), restore.getUntilMs())
-                .map(
-                    choice -> {
-                      restore.setWarning(Objects.requireNonNullElse(choice.warning(), ""));
-                      return choice.backup();
-                    })
+                .map(choice -> {
+                  restore.setWarning(Objects.requireNonNullElse(choice.warning(), ""));
+                  return choice.backup();
+                })
             : backups.find(call, named);
-    return found.compose(
-        backup -> {
-          String source =
-              isStaff && request.source() != null
-                  ? request.source()
-                  : named == null ? backup.tenants().get(0).name() : backup.tenant();
-          restore.mergeFrom(RestoreRequests.newTenant(backup, source, call.caller()).build());
-          if (isStaff) {
-            restore.setSourceTenantId(ownTenantId(backup, source));
-          }
-          int shards = restore.getTenant().getShards();
-          if (request.shards() != null && request.shards() != shards) {
-            // Other shards are spread as those of a new tenant are.
-            restore.getTenantBuilder().clearMaxGroups();
-          }
-          restore
-              .getTenantBuilder()
-              .setName(Objects.requireNonNullElse(request.into(), ""))
-              .setShards(Objects.requireNonNullElse(request.shards(), shards));
-          return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
-        });
+    return found.compose(backup -> {
+      String source =
+          isStaff && request.source() != null
+              ? request.source()
+              : named == null ? backup.tenants().get(0).name() : backup.tenant();
+      restore.mergeFrom(RestoreRequests.newTenant(backup, source, call.caller()).build());
+      if (isStaff) {
+        restore.setSourceTenantId(ownTenantId(backup, source));
+      }
+      int shards = restore.getTenant().getShards();
+      if (request.shards() != null && request.shards() != shards) {
+        // Other shards are spread as those of a new tenant are.
+        restore.getTenantBuilder().clearMaxGroups();
+      }
+      restore
+          .getTenantBuilder()
+          .setName(Objects.requireNonNullElse(request.into(), ""))
+          .setShards(Objects.requireNonNullElse(request.shards(), shards));
+      return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
+    });
   }
 
   /** The id of a backup's tenant; 0 if another cluster may have assigned it. */
@@ -141,12 +139,11 @@ public record RestoreActions(
     return backups
         .requireBelowLimit(call.caller())
         .compose(isBelow -> backups.find(call, request.backup()))
-        .compose(
-            backup -> {
-              RestoreChecks.requireTarget(request.target(), backup, backups.catalogs().current());
-              restore.mergeFrom(RestoreRequests.inPlace(backup, request.target()).build());
-              return backups.begin(call, CatalogChange.newBuilder().setRestoreInPlace(restore));
-            });
+        .compose(backup -> {
+          RestoreChecks.requireTarget(request.target(), backup, backups.catalogs().current());
+          restore.mergeFrom(RestoreRequests.inPlace(backup, request.target()).build());
+          return backups.begin(call, CatalogChange.newBuilder().setRestoreInPlace(restore));
+        });
   }
 
   /** Restores a whole cluster. It may replace the records created at bootstrap, but never keys. */
@@ -167,20 +164,18 @@ public record RestoreActions(
     }
     return views
         .get()
-        .compose(
-            view -> {
-              view.groups().forEach(RestoreActions::requireEmpty);
-              return backups.find(call, call.request().backup());
-            })
-        .compose(
-            backup -> {
-              if (!backup.tenant().equals(Principal.SYSTEM_TENANT) || backup.group() != null) {
-                throw QuorateException.invalid(
-                    "backup %s is not a cluster backup".formatted(backup.backupId()));
-              }
-              restore.mergeFrom(RestoreRequests.cluster(backup).build());
-              return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
-            });
+        .compose(view -> {
+          view.groups().forEach(RestoreActions::requireEmpty);
+          return backups.find(call, call.request().backup());
+        })
+        .compose(backup -> {
+          if (!backup.tenant().equals(Principal.SYSTEM_TENANT) || backup.group() != null) {
+            throw QuorateException.invalid(
+                "backup %s is not a cluster backup".formatted(backup.backupId()));
+          }
+          restore.mergeFrom(RestoreRequests.cluster(backup).build());
+          return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
+        });
   }
 
   /** Fails if a group has keys of tenants, or if that is not known. */
@@ -200,10 +195,9 @@ public record RestoreActions(
   private Future<List<JobInfo>> restores(Predicate<JobRecord> isListed) {
     // Running jobs first, since one may end between the two reads.
     return restores(isListed, CatalogKeys.RUNNING_JOBS)
-        .compose(
-            running ->
-                restores(isListed, CatalogKeys.ENDED_JOBS)
-                    .map(ended -> JobActions.newestFirst(running, ended)));
+        .compose(running ->
+            restores(isListed, CatalogKeys.ENDED_JOBS)
+                .map(ended -> JobActions.newestFirst(running, ended)));
   }
 
   private Future<List<JobInfo>> withTransfers(List<JobInfo> jobs) {
@@ -234,15 +228,14 @@ public record RestoreActions(
 
   private Future<JobInfo> cancelRestore(Call<CancelRestore> call) {
     return restores(job -> isRestore(job, call.caller()))
-        .compose(
-            restores -> {
-              String jobId = call.request().job();
-              if (restores.stream().noneMatch(job -> job.jobId().equals(jobId))) {
-                throw ErrorCode.NOT_FOUND.error(
-                    "there is no restore " + jobId + "; `quorate restore status` lists them");
-              }
-              var cancel = CancelJobRequest.newBuilder().setJobId(Long.parseUnsignedLong(jobId));
-              return backups.begin(call, CatalogChange.newBuilder().setCancelJob(cancel));
-            });
+        .compose(restores -> {
+          String jobId = call.request().job();
+          if (restores.stream().noneMatch(job -> job.jobId().equals(jobId))) {
+            throw ErrorCode.NOT_FOUND.error(
+                "there is no restore " + jobId + "; `quorate restore status` lists them");
+          }
+          var cancel = CancelJobRequest.newBuilder().setJobId(Long.parseUnsignedLong(jobId));
+          return backups.begin(call, CatalogChange.newBuilder().setCancelJob(cancel));
+        });
   }
 }

@@ -26,11 +26,10 @@ record RestoreDryRun(
     return change(plan, backup, call.caller())
         .compose(change -> client.dryRun(call.actor(), change))
         .map(planned -> with(plan, planned.getJob().getWarning(), plan.obstacle()))
-        .recover(
-            failure ->
-                failure instanceof QuorateException rejection
-                    ? Future.succeededFuture(with(plan, "", rejection.detail()))
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            failure instanceof QuorateException rejection
+                ? Future.succeededFuture(with(plan, "", rejection.detail()))
+                : Future.failedFuture(failure));
   }
 
   private Future<CatalogChange.Builder> change(
@@ -41,11 +40,10 @@ record RestoreDryRun(
     if (source == null) {
       return views
           .get()
-          .map(
-              view -> {
-                view.groups().forEach(RestoreActions::requireEmpty);
-                return change.setRestoreBackup(RestoreRequests.cluster(backup).setUntilMs(untilMs));
-              });
+          .map(view -> {
+            view.groups().forEach(RestoreActions::requireEmpty);
+            return change.setRestoreBackup(RestoreRequests.cluster(backup).setUntilMs(untilMs));
+          });
     }
     if (plan.kind().equals("in_place")) {
       return backups

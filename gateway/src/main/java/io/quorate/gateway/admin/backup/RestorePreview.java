@@ -54,27 +54,21 @@ public record RestorePreview(
   /** As the job would, the plan of a time replaces an unusable backup by an earlier one. */
   private Future<RestorePlan> planIfUsable(Call<PlanRestore> call, BackupInfo named) {
     return UnusableBackups.find(backups.catalogs().current(), client)
-        .compose(
-            unusable -> {
-              String problem = unusable.problemOf(named).orElse(null);
-              if (problem == null) {
-                return plan(call, named, named);
-              }
-              return backups
-                  .list(call.caller())
-                  .map(
-                      all ->
-                          earlier(call.request(), named, all.stream().filter(unusable::isUsable)))
-                  .compose(
-                      earlier ->
-                          plan(call, named, earlier.orElse(named))
-                              .map(
-                                  plan ->
-                                      earlier.isPresent()
-                                          ? RestoreDryRun.with(
-                                              plan, warning(plan, problem), plan.obstacle())
-                                          : RestoreDryRun.with(plan, "", problem)));
-            });
+        .compose(unusable -> {
+          String problem = unusable.problemOf(named).orElse(null);
+          if (problem == null) {
+            return plan(call, named, named);
+          }
+          return backups
+              .list(call.caller())
+              .map(all -> earlier(call.request(), named, all.stream().filter(unusable::isUsable)))
+              .compose(earlier ->
+                  plan(call, named, earlier.orElse(named))
+                      .map(plan ->
+                          earlier.isPresent()
+                              ? RestoreDryRun.with(plan, warning(plan, problem), plan.obstacle())
+                              : RestoreDryRun.with(plan, "", problem)));
+        });
   }
 
   private static Optional<BackupInfo> earlier(
@@ -123,11 +117,10 @@ public record RestorePreview(
             .plan(call.caller().isStaff());
     return new RestoreDryRun(backups, client, views)
         .checked(plan, backup, call)
-        .compose(
-            checked ->
-                plan.kind().equals("in_place")
-                    ? counted(checked, keys, backup, call.caller())
-                    : Future.succeededFuture(checked));
+        .compose(checked ->
+            plan.kind().equals("in_place")
+                ? counted(checked, keys, backup, call.caller())
+                : Future.succeededFuture(checked));
   }
 
   private Future<RestorePlan> counted(
@@ -161,14 +154,12 @@ public record RestorePreview(
     return client
         .previewRestore(request.build())
         .recover(RestorePreview::notCompared)
-        .compose(
-            found -> {
-              RestoreComparison comparison = comparison(found, mayRead);
-              return found.getIncomplete().isEmpty() && found.getFailure().isEmpty()
-                  ? Future.succeededFuture(
-                      replacing(plan, found.getCurrentKeys(), false, comparison))
-                  : allKeys(tenantId, plan).map(all -> replacing(plan, all, isPart, comparison));
-            });
+        .compose(found -> {
+          RestoreComparison comparison = comparison(found, mayRead);
+          return found.getIncomplete().isEmpty() && found.getFailure().isEmpty()
+              ? Future.succeededFuture(replacing(plan, found.getCurrentKeys(), false, comparison))
+              : allKeys(tenantId, plan).map(all -> replacing(plan, all, isPart, comparison));
+        });
   }
 
   /** The users of a suspended tenant may not read its keys. */
@@ -212,14 +203,13 @@ public record RestorePreview(
     return tenantId == Principal.SYSTEM_TENANT_ID
         ? views
             .get()
-            .map(
-                view ->
-                    plan.tenants().stream()
-                        .flatMap(tenant -> tenant.groups().stream())
-                        .distinct()
-                        .flatMap(group -> view.group(group).stream())
-                        .mapToLong(GroupInfo::keys)
-                        .sum())
+            .map(view ->
+                plan.tenants().stream()
+                    .flatMap(tenant -> tenant.groups().stream())
+                    .distinct()
+                    .flatMap(group -> view.group(group).stream())
+                    .mapToLong(GroupInfo::keys)
+                    .sum())
         : client
             .usage(tenantId)
             .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());

@@ -111,31 +111,26 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
     String clusterId = backups.catalogs().current().getCluster().getClusterId();
     return backups
         .list(caller)
-        .map(
-            all -> {
-              List<BackupInfo> found =
-                  all.stream()
-                      .filter(
-                          backup -> backup.group() == null && backup.clusterId().equals(clusterId))
-                      .filter(
-                          backup ->
-                              backup.tenants().stream()
-                                  .anyMatch(
-                                      saved ->
-                                          (tenant == null || saved.name().equals(tenant))
-                                              && saved.lostShards() == null
-                                              && idByName.getOrDefault(
-                                                      saved.name(), saved.tenantId())
-                                                  == saved.tenantId()))
-                      .sorted(Comparator.comparingLong(RestoreRanges::createdMs))
-                      .toList();
-              if (tenant == null
-                  && found.stream().flatMap(RestoreRanges::names).distinct().count() > 1) {
-                throw QuorateException.invalid(
-                    "the backups have several tenants: name the one to restore (`quorate restore start --source TENANT`)");
-              }
-              return found;
-            });
+        .map(all -> {
+          List<BackupInfo> found =
+              all.stream()
+                  .filter(backup -> backup.group() == null && backup.clusterId().equals(clusterId))
+                  .filter(backup ->
+                      backup.tenants().stream()
+                          .anyMatch(saved ->
+                              (tenant == null || saved.name().equals(tenant))
+                                  && saved.lostShards() == null
+                                  && idByName.getOrDefault(saved.name(), saved.tenantId())
+                                      == saved.tenantId()))
+                  .sorted(Comparator.comparingLong(RestoreRanges::createdMs))
+                  .toList();
+          if (tenant == null
+              && found.stream().flatMap(RestoreRanges::names).distinct().count() > 1) {
+            throw QuorateException.invalid(
+                "the backups have several tenants: name the one to restore (`quorate restore start --source TENANT`)");
+          }
+          return found;
+        });
   }
 
   private static Stream<String> names(BackupInfo backup) {
@@ -150,13 +145,12 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
     return all.stream()
         .filter(backup -> BackupTimes.stateMs(backup) <= atMs)
         .reduce((first, second) -> newer(first, second, backups.clusterTime().millis()))
-        .orElseThrow(
-            () ->
-                ErrorCode.BACKUP_NOT_FOUND.error(
-                    all.isEmpty()
-                        ? "this cluster has no backup of the tenant; `quorate backup list` lists all backups"
-                        : "the tenant has no backup from before that time; its oldest is of "
-                            + all.get(0).createdAt()));
+        .orElseThrow(() ->
+            ErrorCode.BACKUP_NOT_FOUND.error(
+                all.isEmpty()
+                    ? "this cluster has no backup of the tenant; `quorate backup list` lists all backups"
+                    : "the tenant has no backup from before that time; its oldest is of "
+                        + all.get(0).createdAt()));
   }
 
   /**
@@ -198,15 +192,13 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
             Methods.NODE_STATUS,
             node -> StatusRequest.getDefaultInstance(),
             replies -> replies.stream().anyMatch(isMember))
-        .map(
-            replies ->
-                replies.values().stream()
-                    .filter(isMember)
-                    .findFirst()
-                    .orElseThrow(
-                        () -> ErrorCode.UNAVAILABLE.error("no storage node replies; retry later")))
-        .map(
-            status ->
-                !status.getSharedSettingsOrDefault("backup.archive_interval_ms", "0").equals("0"));
+        .map(replies ->
+            replies.values().stream()
+                .filter(isMember)
+                .findFirst()
+                .orElseThrow(
+                    () -> ErrorCode.UNAVAILABLE.error("no storage node replies; retry later")))
+        .map(status ->
+            !status.getSharedSettingsOrDefault("backup.archive_interval_ms", "0").equals("0"));
   }
 }

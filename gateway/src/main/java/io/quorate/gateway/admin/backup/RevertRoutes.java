@@ -78,12 +78,11 @@ public record RevertRoutes(
         GetRevert.class,
         call ->
             JobActions.findJob(client, call.request().job())
-                .map(
-                    found ->
-                        found
-                            .filter(job -> maySee(call.caller(), job))
-                            .map(RevertRoutes::info)
-                            .orElseThrow(JobActions::noJob)));
+                .map(found ->
+                    found
+                        .filter(job -> maySee(call.caller(), job))
+                        .map(RevertRoutes::info)
+                        .orElseThrow(JobActions::noJob)));
   }
 
   private Future<RevertPreview> preview(Call<PreviewRevert> call) {
@@ -105,16 +104,13 @@ public record RevertRoutes(
           "start", "invalid start: it must be the next_start of a page for the same keys");
     }
     return resolve(scope, request.before())
-        .compose(
-            resolved ->
-                scans
-                    .preview(
-                        resolved, start, Objects.requireNonNullElse(request.limit(), USUAL_LIMIT))
-                    .compose(
-                        page ->
-                            request.start() == null && Positions.looksLike(request.before())
-                                ? scans.withChangeTime(resolved, page)
-                                : Future.succeededFuture(page)));
+        .compose(resolved ->
+            scans
+                .preview(resolved, start, Objects.requireNonNullElse(request.limit(), USUAL_LIMIT))
+                .compose(page ->
+                    request.start() == null && Positions.looksLike(request.before())
+                        ? scans.withChangeTime(resolved, page)
+                        : Future.succeededFuture(page)));
   }
 
   private Future<RevertInfo> start(Call<StartRevert> call, KeyedRateLimiter starts) {
@@ -139,14 +135,13 @@ public record RevertRoutes(
           "the tenant has started too many reverts; retry in a few seconds");
     }
     return resolve(scope, request.before())
-        .map(
-            resolved ->
-                resolved.toBuilder()
-                    .setOnline(Boolean.TRUE.equals(request.online()))
-                    .setSkipUndecided(
-                        (resolved.hasKept() || resolved.hasFallback())
-                            && Boolean.TRUE.equals(request.skipUndecided()))
-                    .build())
+        .map(resolved ->
+            resolved.toBuilder()
+                .setOnline(Boolean.TRUE.equals(request.online()))
+                .setSkipUndecided(
+                    (resolved.hasKept() || resolved.hasFallback())
+                        && Boolean.TRUE.equals(request.skipUndecided()))
+                .build())
         .compose(scans::requireDecided)
         .compose(
             resolved -> client.change(call.actor(), CatalogChange.newBuilder().setRevert(resolved)))
@@ -196,14 +191,12 @@ public record RevertRoutes(
     }
     return new DeletionLookup(new AuditReader(client))
         .at(TimeText.parse("before", before, clock.millis()), scope)
-        .compose(
-            deletion ->
-                deletion
-                    .map(
-                        start ->
-                            scans.resolve(
-                                scope.toBuilder().setAsOfMs(start.timeMs()).build(), start.text()))
-                    .orElseGet(() -> scans.resolve(scope, before)));
+        .compose(deletion ->
+            deletion
+                .map(start ->
+                    scans.resolve(
+                        scope.toBuilder().setAsOfMs(start.timeMs()).build(), start.text()))
+                .orElseGet(() -> scans.resolve(scope, before)));
   }
 
   private Future<List<RevertInfo>> list(Principal caller) {
@@ -218,9 +211,8 @@ public record RevertRoutes(
     RevertScope scope = job.getRevert().getScope();
     return RevertJob.reverts(job, caller.tenantId())
         && RevertWorks.parts(scope).stream()
-            .allMatch(
-                part ->
-                    caller.data().write().covers(RevertWorks.start(part), RevertWorks.end(part)));
+            .allMatch(part ->
+                caller.data().write().covers(RevertWorks.start(part), RevertWorks.end(part)));
   }
 
   private static RevertInfo info(JobRecord job) {

@@ -187,12 +187,11 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
   /** Whether the tenant already has these retention rules, which staff may have set. */
   private boolean isKept(String tenant, BackupSchedule schedule) {
     return current(tenant)
-        .anyMatch(
-            present ->
-                present.getKeep() == schedule.getKeep()
-                    && present.getKeepDays() == schedule.getKeepDays()
-                    && present.getKeepWeeks() == schedule.getKeepWeeks()
-                    && present.getKeepMonths() == schedule.getKeepMonths()
-                    && present.getKeepWithinMs() == schedule.getKeepWithinMs());
+        .anyMatch(present ->
+            present.getKeep() == schedule.getKeep()
+                && present.getKeepDays() == schedule.getKeepDays()
+                && present.getKeepWeeks() == schedule.getKeepWeeks()
+                && present.getKeepMonths() == schedule.getKeepMonths()
+                && present.getKeepWithinMs() == schedule.getKeepWithinMs());
   }
 }

@@ -84,18 +84,17 @@ record TransferCalls(CatalogSource catalogs, NodeClient nodes) {
     return nodes
         .call(node, Methods.NODE_BEGIN_TRANSFER, request, BEGIN_TIMEOUT_MS)
         .map(node)
-        .recover(
-            failure -> {
-              ErrorCode code = Problems.codeOf(failure);
-              if (SILENT.contains(code)) {
-                return begin(request, others, reason);
-              }
-              boolean isByStaff = request.getTenantId() == Principal.SYSTEM_TENANT_ID;
-              return code == ErrorCode.BACKUP_STORE_MISSING
-                      || (code == ErrorCode.OVERLOADED && (isByStaff || !request.hasUpload()))
-                  ? begin(request, others, failure)
-                  : Future.failedFuture(failure);
-            });
+        .recover(failure -> {
+          ErrorCode code = Problems.codeOf(failure);
+          if (SILENT.contains(code)) {
+            return begin(request, others, reason);
+          }
+          boolean isByStaff = request.getTenantId() == Principal.SYSTEM_TENANT_ID;
+          return code == ErrorCode.BACKUP_STORE_MISSING
+                  || (code == ErrorCode.OVERLOADED && (isByStaff || !request.hasUpload()))
+              ? begin(request, others, failure)
+              : Future.failedFuture(failure);
+        });
   }
 
   /**

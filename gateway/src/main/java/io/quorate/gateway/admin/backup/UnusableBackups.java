@@ -32,13 +32,12 @@ record UnusableBackups(Map<String, String> problems) {
     return client
         .surveyBackups(SurveyBackupsRequest.newBuilder().setBackupsOnly(true).build(), TIMEOUT_MS)
         .map(UnusableBackups::of)
-        .otherwise(
-            failure -> {
-              LOG.warn(
-                  "condition of the backups unknown, assuming that all are usable error={}",
-                  failure.getMessage());
-              return NONE;
-            });
+        .otherwise(failure -> {
+          LOG.warn(
+              "condition of the backups unknown, assuming that all are usable error={}",
+              failure.getMessage());
+          return NONE;
+        });
   }
 
   private static UnusableBackups of(BackupStatus status) {

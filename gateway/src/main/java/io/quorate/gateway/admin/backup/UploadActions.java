@@ -89,16 +89,15 @@ public record UploadActions(BackupActions backups, NodeClient nodes, AuditTrail 
   private Future<String> admit(Call<BeginBackupUpload> call, BeginTransferRequest.Builder begin) {
     return backups
         .requireBelowLimit(call.caller())
-        .compose(
-            isBelow -> {
-              StorageQuota quota =
-                  call.caller().isStaff()
-                      ? StorageQuota.getDefaultInstance()
-                      : calls().activeTenant(call.caller()).getStorageQuota();
-              requireSize(call.request().sizeBytes(), quota.getMaxBytes());
-              begin.getUploadBuilder().setQuota(quota);
-              return calls().begin(begin.build());
-            });
+        .compose(isBelow -> {
+          StorageQuota quota =
+              call.caller().isStaff()
+                  ? StorageQuota.getDefaultInstance()
+                  : calls().activeTenant(call.caller()).getStorageQuota();
+          requireSize(call.request().sizeBytes(), quota.getMaxBytes());
+          begin.getUploadBuilder().setQuota(quota);
+          return calls().begin(begin.build());
+        });
   }
 
   private static void requireSize(long size, long quotaBytes) {
@@ -129,14 +128,13 @@ public record UploadActions(BackupActions backups, NodeClient nodes, AuditTrail 
     }
     return calls()
         .call(node, request.setTransferId(backupId).setTenantId(call.caller().tenantId()))
-        .map(
-            reply ->
-                new BackupUploadInfo(
-                    uploadId,
-                    reply.getSizeBytes(),
-                    reply.getReceivedBytes(),
-                    reply.getManifest().isEmpty()
-                        ? null
-                        : ApiJson.decode(reply.getManifest(), BackupInfo.class)));
+        .map(reply ->
+            new BackupUploadInfo(
+                uploadId,
+                reply.getSizeBytes(),
+                reply.getReceivedBytes(),
+                reply.getManifest().isEmpty()
+                    ? null
+                    : ApiJson.decode(reply.getManifest(), BackupInfo.class)));
   }
 }

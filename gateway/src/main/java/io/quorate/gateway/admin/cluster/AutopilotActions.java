@@ -60,16 +60,14 @@ public record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
     CatalogView view = catalogs.current();
     return leader()
         .autopilot(0)
-        .compose(
-            reply ->
-                ownJobs(view)
-                    .map(
-                        jobs ->
-                            new AutopilotStatus(
-                                view.getCluster().getAutopilot(),
-                                reply.getState(),
-                                jobs,
-                                view.getCluster().getBalancingDisabled())));
+        .compose(reply ->
+            ownJobs(view)
+                .map(jobs ->
+                    new AutopilotStatus(
+                        view.getCluster().getAutopilot(),
+                        reply.getState(),
+                        jobs,
+                        view.getCluster().getBalancingDisabled())));
   }
 
   private Future<List<JobInfo>> ownJobs(CatalogView view) {

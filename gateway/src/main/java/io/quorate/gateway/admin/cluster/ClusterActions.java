@@ -39,9 +39,7 @@ public record ClusterActions(
         .map(view -> view.groups().stream().mapToLong(GroupInfo::revision).max().orElse(0))
         .map(highest -> Math.max(highest, Objects.requireNonNullElse(call.request().above(), 0L)))
         .map(highest -> RaiseRevisionsRequest.newBuilder().setHighestRevision(highest))
-        .compose(
-            raise ->
-                JobActions.begin(
-                    client, call, CatalogChange.newBuilder().setRaiseRevisions(raise)));
+        .compose(raise ->
+            JobActions.begin(client, call, CatalogChange.newBuilder().setRaiseRevisions(raise)));
   }
 }

@@ -151,10 +151,8 @@ public record GroupActions(
       compact.setRevision(request.revision());
     }
     return group(request.group())
-        .compose(
-            group ->
-                nodes.call(
-                    leaderOf(group), Methods.NODE_COMPACT, compact.build(), COMPACT_TIMEOUT_MS))
+        .compose(group ->
+            nodes.call(leaderOf(group), Methods.NODE_COMPACT, compact.build(), COMPACT_TIMEOUT_MS))
         .map(
             done -> new Compaction(request.group(), done.getCompactRevision(), done.getRevision()));
   }
@@ -167,16 +165,14 @@ public record GroupActions(
     return group(groupId)
         .map(group -> node == null ? group.members() : List.of(memberOf(group, node)))
         .map(members -> members.stream().map(MemberInfo::nodeId).toList())
-        .compose(
-            members ->
-                NodeFanOut.askEach(members, nodes, Methods.NODE_SCRUB, any -> request)
-                    .map(
-                        replies ->
-                            new ScrubList(
-                                replies.entrySet().stream()
-                                    .map(reply -> scrub(groupId, reply.getKey(), reply.getValue()))
-                                    .toList(),
-                                members.stream().filter(id -> !replies.containsKey(id)).toList())));
+        .compose(members ->
+            NodeFanOut.askEach(members, nodes, Methods.NODE_SCRUB, any -> request)
+                .map(replies ->
+                    new ScrubList(
+                        replies.entrySet().stream()
+                            .map(reply -> scrub(groupId, reply.getKey(), reply.getValue()))
+                            .toList(),
+                        members.stream().filter(id -> !replies.containsKey(id)).toList())));
   }
 
   private static ScrubInfo scrub(String groupId, String nodeId, ScrubStatus status) {

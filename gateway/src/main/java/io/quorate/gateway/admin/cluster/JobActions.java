@@ -59,14 +59,11 @@ public record JobActions(CatalogClient client, Supplier<Future<ClusterView>> vie
   private Future<List<JobInfo>> jobs() {
     return views
         .get()
-        .compose(
-            view ->
-                client
-                    .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
-                    .map(
-                        ended ->
-                            newestFirst(
-                                view.jobs(), ended.stream().map(Job::of).map(Job::info).toList())));
+        .compose(view ->
+            client
+                .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
+                .map(ended ->
+                    newestFirst(view.jobs(), ended.stream().map(Job::of).map(Job::info).toList())));
   }
 
   /** Lists the wanted ones of running and ended jobs, highest id first. */
@@ -74,14 +71,13 @@ public record JobActions(CatalogClient client, Supplier<Future<ClusterView>> vie
       CatalogClient client, List<JobRecord> running, Predicate<JobRecord> isWanted) {
     return client
         .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
-        .map(
-            ended -> {
-              Map<Long, JobRecord> jobs = new TreeMap<>(Comparator.reverseOrder());
-              Stream.concat(running.stream(), ended.stream())
-                  .filter(isWanted)
-                  .forEach(job -> jobs.put(job.getJobId(), job));
-              return jobs.values();
-            });
+        .map(ended -> {
+          Map<Long, JobRecord> jobs = new TreeMap<>(Comparator.reverseOrder());
+          Stream.concat(running.stream(), ended.stream())
+              .filter(isWanted)
+              .forEach(job -> jobs.put(job.getJobId(), job));
+          return jobs.values();
+        });
   }
 
   /** Merges two listings. A job that ended between them is in both, and is shown as ended. */
@@ -97,32 +93,26 @@ public record JobActions(CatalogClient client, Supplier<Future<ClusterView>> vie
     long jobId = number(name);
     return client
         .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
-        .compose(
-            running ->
-                running.isPresent()
-                    ? Future.succeededFuture(running)
-                    : client.get(CatalogKeys.endedJob(jobId), JobRecord.parser()));
+        .compose(running ->
+            running.isPresent()
+                ? Future.succeededFuture(running)
+                : client.get(CatalogKeys.endedJob(jobId), JobRecord.parser()));
   }
 
   public Future<JobInfo> job(Principal caller, String name) {
     long jobId = number(name);
     return findJob(client, name)
-        .compose(
-            found -> {
-              JobRecord job =
-                  found.filter(any -> maySee(caller, any)).orElseThrow(JobActions::noJob);
-              if (job.getEndedAtMs() > 0) {
-                return client.hasEnded(jobId).map(shown -> Job.of(job).info());
-              }
-              JobInfo info = Job.of(job).info();
-              return views
-                  .get()
-                  .map(
-                      view ->
-                          caller.isStaff()
-                              ? view.job(jobId).orElse(info)
-                              : view.withTransfer(info));
-            });
+        .compose(found -> {
+          JobRecord job = found.filter(any -> maySee(caller, any)).orElseThrow(JobActions::noJob);
+          if (job.getEndedAtMs() > 0) {
+            return client.hasEnded(jobId).map(shown -> Job.of(job).info());
+          }
+          JobInfo info = Job.of(job).info();
+          return views
+              .get()
+              .map(view ->
+                  caller.isStaff() ? view.job(jobId).orElse(info) : view.withTransfer(info));
+        });
   }
 
   /** The target of a revert names keys, which the role {@code backup} must not learn. */

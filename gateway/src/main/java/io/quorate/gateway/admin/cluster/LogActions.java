@@ -59,22 +59,20 @@ record LogActions(NodeClient nodes, GroupActions groups) {
     var create = CreateSnapshotRequest.newBuilder().setGroupId(group.groupId()).build();
     return nodes
         .call(node, Methods.NODE_CREATE_SNAPSHOT, create, timeoutMs)
-        .map(
-            made ->
-                SnapshotRequest.newBuilder()
-                    .setGroupId(group.groupId())
-                    .setSnapshotId(made.getSnapshotId())
-                    .build())
+        .map(made ->
+            SnapshotRequest.newBuilder()
+                .setGroupId(group.groupId())
+                .setSnapshotId(made.getSnapshotId())
+                .build())
         .compose(verify -> nodes.call(node, Methods.NODE_VERIFY_SNAPSHOT, verify, timeoutMs))
         .compose(snapshot -> truncateUpTo(snapshot, timeoutMs))
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    Problems.codeOf(failure)
-                        .error(
-                            "the log of %s on %s may not be truncated: %s"
-                                .formatted(group.groupId(), node, failure.getMessage()),
-                            failure)));
+        .recover(failure ->
+            Future.failedFuture(
+                Problems.codeOf(failure)
+                    .error(
+                        "the log of %s on %s may not be truncated: %s"
+                            .formatted(group.groupId(), node, failure.getMessage()),
+                        failure)));
   }
 
   private Future<TruncatedLog> truncateUpTo(SnapshotInfo snapshot, long timeoutMs) {
@@ -86,13 +84,12 @@ record LogActions(NodeClient nodes, GroupActions groups) {
             .build();
     return nodes
         .call(snapshot.getNodeId(), Methods.NODE_TRUNCATE_LOG, request, timeoutMs)
-        .map(
-            log ->
-                new TruncatedLog(
-                    snapshot.getNodeId(),
-                    snapshot.getSnapshotId(),
-                    log.getLogFirstIndex(),
-                    log.getLogLastIndex(),
-                    log.getLogBytes()));
+        .map(log ->
+            new TruncatedLog(
+                snapshot.getNodeId(),
+                snapshot.getSnapshotId(),
+                log.getLogFirstIndex(),
+                log.getLogLastIndex(),
+                log.getLogBytes()));
   }
 }

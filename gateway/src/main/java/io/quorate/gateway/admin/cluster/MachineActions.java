@@ -54,14 +54,12 @@ public record MachineActions(
         call ->
             client
                 .all(CatalogKeys.MACHINE_TOKENS, MachineTokenRecord.parser())
-                .map(
-                    all ->
-                        all.stream()
-                            .sorted(
-                                Comparator.comparingLong(MachineTokenRecord::getExpiresAtMs)
-                                    .reversed())
-                            .map(token -> info(token, null))
-                            .toList()));
+                .map(all ->
+                    all.stream()
+                        .sorted(
+                            Comparator.comparingLong(MachineTokenRecord::getExpiresAtMs).reversed())
+                        .map(token -> info(token, null))
+                        .toList()));
     routes.serve(
         RevokeMachineToken.class,
         call ->
@@ -78,13 +76,12 @@ public record MachineActions(
         call ->
             departure
                 .prepare(List.of(call.request().machine()))
-                .compose(
-                    down ->
-                        change(
-                            call,
-                            MachineChange.newBuilder()
-                                .setRemove(call.request().machine())
-                                .addAllDownNodes(down)))
+                .compose(down ->
+                    change(
+                        call,
+                        MachineChange.newBuilder()
+                            .setRemove(call.request().machine())
+                            .addAllDownNodes(down)))
                 .map(changed -> info(changed.getMachine())));
   }
 
@@ -103,20 +100,17 @@ public record MachineActions(
         .setGateway(role != null && !role.equals("node"))
         .setReplaces(Objects.requireNonNullElse(call.request().replaces(), ""));
     return change(call, change)
-        .map(
-            created ->
-                info(
-                    created.getToken(),
-                    MachineTokens.format(
-                        MachineToken.newBuilder()
-                            .setSecret(secret)
-                            .setPin(pin)
-                            .setGrant(created.getToken().getGrant())
-                            .addAllGateways(
-                                created.getGatewaysList().stream()
-                                    .limit(GATEWAYS_IN_TOKEN)
-                                    .toList())
-                            .build())));
+        .map(created ->
+            info(
+                created.getToken(),
+                MachineTokens.format(
+                    MachineToken.newBuilder()
+                        .setSecret(secret)
+                        .setPin(pin)
+                        .setGrant(created.getToken().getGrant())
+                        .addAllGateways(
+                            created.getGatewaysList().stream().limit(GATEWAYS_IN_TOKEN).toList())
+                        .build())));
   }
 
   private Future<MachineChanged> change(Call<?> call, MachineChange.Builder change) {

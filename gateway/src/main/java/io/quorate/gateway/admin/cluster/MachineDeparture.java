@@ -35,13 +35,12 @@ public record MachineDeparture(NodeClient nodes, Supplier<Future<ClusterView>> n
   public Future<List<String>> prepare(Collection<String> machines) {
     return newestViews
         .get()
-        .compose(
-            view ->
-                Future.all(view.groups().stream().map(group -> handOver(group, machines)).toList())
-                    .map(
-                        Memberships.nodeIds(view.observation().catalog()).stream()
-                            .filter(nodeId -> isDown(nodeId, view))
-                            .toList()));
+        .compose(view ->
+            Future.all(view.groups().stream().map(group -> handOver(group, machines)).toList())
+                .map(
+                    Memberships.nodeIds(view.observation().catalog()).stream()
+                        .filter(nodeId -> isDown(nodeId, view))
+                        .toList()));
   }
 
   private static boolean isDown(String nodeId, ClusterView view) {
@@ -72,13 +71,12 @@ public record MachineDeparture(NodeClient nodes, Supplier<Future<ClusterView>> n
         TransferLeaderRequest.newBuilder().setGroupId(groupId).setTargetNodeId(successor).build();
     return nodes
         .call(leader, Methods.NODE_TRANSFER_LEADER, request, TRANSFER_TIMEOUT_MS)
-        .onFailure(
-            failure ->
-                log.warn(
-                    "leadership not moved before a removal group={} node={} error={}",
-                    groupId,
-                    leader,
-                    failure.getMessage()))
+        .onFailure(failure ->
+            log.warn(
+                "leadership not moved before a removal group={} node={} error={}",
+                groupId,
+                leader,
+                failure.getMessage()))
         .otherwiseEmpty();
   }
 }

@@ -127,11 +127,10 @@ public record MemberActions(
   private Future<Result> plan(MembersPlanRequest.Builder request) {
     return newestViews
         .get()
-        .compose(
-            view ->
-                request.getKind().equals("group.recover")
-                    ? withCurrentCatalog(view)
-                    : Future.succeededFuture(view))
+        .compose(view ->
+            request.getKind().equals("group.recover")
+                ? withCurrentCatalog(view)
+                : Future.succeededFuture(view))
         .map(view -> plan(request, view.observation()));
   }
 
@@ -174,24 +173,23 @@ public record MemberActions(
             : request.getNodeId().isEmpty() ? "cluster" : "node/" + request.getNodeId();
     return plan(request)
         .onFailure(call.auditRejection(trail, request.getKind(), target))
-        .compose(
-            reply -> {
-              List<GroupPlan> plans = reply.groups();
-              String current = idOf(reply.change().getChangeMembers());
-              if (planId != null && !planId.equals(current)) {
-                throw ErrorCode.CONFLICT.error(
-                    "invalid plan_id: members or nodes have changed since the plan was shown, and nothing was done; repeat the command");
-              }
-              CatalogChange.Builder change = reply.change().toBuilder();
-              change
-                  .getChangeMembersBuilder()
-                  .setPriority(JobPriorities.parse(priority))
-                  .setCopyBytes(plans.stream().mapToLong(GroupPlan::copyBytes).sum());
-              return plans.isEmpty() && !change.getChangeMembers().hasRejoining()
-                  ? Future.succeededFuture(new MembershipPlan(plans, null, current))
-                  : decided(call, change)
-                      .map(job -> new MembershipPlan(plans, job.orElse(null), current));
-            });
+        .compose(reply -> {
+          List<GroupPlan> plans = reply.groups();
+          String current = idOf(reply.change().getChangeMembers());
+          if (planId != null && !planId.equals(current)) {
+            throw ErrorCode.CONFLICT.error(
+                "invalid plan_id: members or nodes have changed since the plan was shown, and nothing was done; repeat the command");
+          }
+          CatalogChange.Builder change = reply.change().toBuilder();
+          change
+              .getChangeMembersBuilder()
+              .setPriority(JobPriorities.parse(priority))
+              .setCopyBytes(plans.stream().mapToLong(GroupPlan::copyBytes).sum());
+          return plans.isEmpty() && !change.getChangeMembers().hasRejoining()
+              ? Future.succeededFuture(new MembershipPlan(plans, null, current))
+              : decided(call, change)
+                  .map(job -> new MembershipPlan(plans, job.orElse(null), current));
+        });
   }
 
   /** The plan id: a hash of the steps and of the members that they start from. */
@@ -199,12 +197,11 @@ public record MemberActions(
     ChangeMembersRequest.Builder named = request.toBuilder().clearPlannedFor();
     request
         .getPlannedForList()
-        .forEach(
-            group ->
-                named
-                    .addPlannedForBuilder()
-                    .addAllReplicas(group.getReplicasList())
-                    .addAllLearners(group.getLearnersList()));
+        .forEach(group ->
+            named
+                .addPlannedForBuilder()
+                .addAllReplicas(group.getReplicasList())
+                .addAllLearners(group.getLearnersList()));
     return HexFormat.of().formatHex(Sha256.of(named.build().toByteArray()), 0, PLAN_ID_BYTES);
   }
 
@@ -228,20 +225,18 @@ public record MemberActions(
   private Future<Optional<JobInfo>> unlessNodesLackDryRuns(Throwable rejection) {
     return views
         .get()
-        .compose(
-            view ->
-                FormatLevel.RECOVERY.isActiveIn(view.observation().catalog())
-                    ? Future.failedFuture(rejection)
-                    : Future.succeededFuture(Optional.empty()));
+        .compose(view ->
+            FormatLevel.RECOVERY.isActiveIn(view.observation().catalog())
+                ? Future.failedFuture(rejection)
+                : Future.succeededFuture(Optional.empty()));
   }
 
   private Future<MembershipPlan> createGroup(Call<CreateGroup> call) {
     return plan(request("group.create", "", null).addAllVoters(call.request().nodes()))
         .onFailure(call.auditRejection(trail, "group.create", "group"))
-        .compose(
-            reply ->
-                call.submit(client, reply.change().toBuilder())
-                    .map(created -> named(reply.groups().get(0), created.getGroup().getGroupId())))
+        .compose(reply ->
+            call.submit(client, reply.change().toBuilder())
+                .map(created -> named(reply.groups().get(0), created.getGroup().getGroupId())))
         .map(plan -> new MembershipPlan(List.of(plan), null));
   }
 

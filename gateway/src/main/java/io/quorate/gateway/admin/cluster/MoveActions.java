@@ -69,13 +69,12 @@ public record MoveActions(
 
   private List<ShardRange> shards(String tenant) {
     return routes(tenant).stream()
-        .map(
-            route ->
-                new ShardRange(
-                    route.getFirstShard(),
-                    route.getLastShard(),
-                    route.getGroupId(),
-                    Timestamps.orNull(MoveWorks.lastHandover(route).getAtMs())))
+        .map(route ->
+            new ShardRange(
+                route.getFirstShard(),
+                route.getLastShard(),
+                route.getGroupId(),
+                Timestamps.orNull(MoveWorks.lastHandover(route).getAtMs())))
         .toList();
   }
 
@@ -103,15 +102,14 @@ public record MoveActions(
             CatalogChange.newBuilder().setMoveTenant(request),
             work -> MoveWorks.remaining(work, routes(wanted.tenant())))
         .onFailure(call.auditRejection(trail, "tenant.move", "tenant/" + wanted.tenant()))
-        .compose(
-            plan ->
-                plan.totalMoves() == 0
-                    ? Future.succeededFuture(plan)
-                    : begin(
-                        call,
-                        plan,
-                        CatalogChange.newBuilder()
-                            .setMoveTenant(request.setCopyBytes(plan.copyBytes()))));
+        .compose(plan ->
+            plan.totalMoves() == 0
+                ? Future.succeededFuture(plan)
+                : begin(
+                    call,
+                    plan,
+                    CatalogChange.newBuilder()
+                        .setMoveTenant(request.setCopyBytes(plan.copyBytes()))));
   }
 
   private Future<MovePlan> remove(Call<RemoveGroup> call) {
@@ -132,13 +130,11 @@ public record MoveActions(
                         new Claims(List.of()))
                     .evacuation(work.getRemovedGroup(), work.getTarget(), Integer.MAX_VALUE))
         .onFailure(call.auditRejection(trail, "group.remove", "group/" + wanted.group()))
-        .compose(
-            plan ->
-                begin(
-                    call,
-                    plan,
-                    CatalogChange.newBuilder()
-                        .setRemoveGroup(request.setCopyBytes(plan.copyBytes()))));
+        .compose(plan ->
+            begin(
+                call,
+                plan,
+                CatalogChange.newBuilder().setRemoveGroup(request.setCopyBytes(plan.copyBytes()))));
   }
 
   private Future<MovePlan> plan(
@@ -147,22 +143,19 @@ public record MoveActions(
     return client
         .dryRun(call.actor(), change)
         .compose(checked -> client.catchUp().map(checked))
-        .compose(
-            checked -> {
-              MoveWork work = checked.getJob().getMove();
-              Future<ClusterView> view = newestViews.get();
-              Future<UsageTotals> usage =
-                  client.usage(
-                      work.getRemovedGroup().isEmpty() ? work.getCurrent().getTenantId() : 0);
-              return Future.all(view, usage)
-                  .map(
-                      both ->
-                          new MovePlanner(
-                                  catalogs.tenants(),
-                                  view.result().observation().observed(),
-                                  usage.result())
-                              .plan(moves.apply(work), work.getRemovedGroup()));
-            });
+        .compose(checked -> {
+          MoveWork work = checked.getJob().getMove();
+          Future<ClusterView> view = newestViews.get();
+          Future<UsageTotals> usage =
+              client.usage(work.getRemovedGroup().isEmpty() ? work.getCurrent().getTenantId() : 0);
+          return Future.all(view, usage)
+              .map(both ->
+                  new MovePlanner(
+                          catalogs.tenants(),
+                          view.result().observation().observed(),
+                          usage.result())
+                      .plan(moves.apply(work), work.getRemovedGroup()));
+        });
   }
 
   private Future<MovePlan> begin(Call<?> call, MovePlan plan, CatalogChange.Builder change) {
@@ -170,14 +163,13 @@ public record MoveActions(
         ? Future.succeededFuture(plan)
         : client
             .change(call.actor(), change)
-            .map(
-                begun ->
-                    new MovePlan(
-                        plan.moves(),
-                        plan.totalMoves(),
-                        plan.copyBytes(),
-                        plan.warnings(),
-                        Job.of(begun.getJob()).info(),
-                        plan.planId()));
+            .map(begun ->
+                new MovePlan(
+                    plan.moves(),
+                    plan.totalMoves(),
+                    plan.copyBytes(),
+                    plan.warnings(),
+                    Job.of(begun.getJob()).info(),
+                    plan.planId()));
   }
 }

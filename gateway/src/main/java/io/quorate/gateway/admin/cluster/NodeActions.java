@@ -50,10 +50,9 @@ public record NodeActions(
   private Future<NodeInfo> node(String nodeId) {
     return views
         .get()
-        .map(
-            view ->
-                view.node(nodeId)
-                    .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no node " + nodeId)));
+        .map(view ->
+            view.node(nodeId)
+                .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no node " + nodeId)));
   }
 
   private Future<CatalogChanged> update(Call<UpdateNode> call) {
@@ -86,23 +85,20 @@ public record NodeActions(
     return (named.isEmpty()
             ? newestViews.get().map(NodeActions::restartable)
             : Future.succeededFuture(named))
-        .compose(
-            nodeIds ->
-                JobActions.begin(
-                    client,
-                    call,
-                    CatalogChange.newBuilder()
-                        .setRestartNodes(RestartNodesRequest.newBuilder().addAllNodeIds(nodeIds))));
+        .compose(nodeIds ->
+            JobActions.begin(
+                client,
+                call,
+                CatalogChange.newBuilder()
+                    .setRestartNodes(RestartNodesRequest.newBuilder().addAllNodeIds(nodeIds))));
   }
 
   /** All nodes but dead ones that were replaced, for which a rolling restart would wait forever. */
   private static List<String> restartable(ClusterView view) {
     ClusterObservation seen = view.observation();
     return Memberships.nodeIds(seen.catalog()).stream()
-        .filter(
-            id ->
-                seen.statusOf(id).isPresent()
-                    || !Memberships.groupsOf(seen.catalog(), id).isEmpty())
+        .filter(id ->
+            seen.statusOf(id).isPresent() || !Memberships.groupsOf(seen.catalog(), id).isEmpty())
         .toList();
   }
 }

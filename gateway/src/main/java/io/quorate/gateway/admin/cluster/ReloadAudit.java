@@ -30,13 +30,12 @@ final class ReloadAudit {
     }
     changes.entrySet().stream()
         .limit(MAX_CHANGES)
-        .forEach(
-            entry -> {
-              SettingChange change = entry.getKey();
-              add(line, change.key(), shown(change.after()));
-              add(line, "old_" + change.key(), shown(change.before()));
-              add(line, "servers_" + change.key(), String.join(",", entry.getValue()));
-            });
+        .forEach(entry -> {
+          SettingChange change = entry.getKey();
+          add(line, change.key(), shown(change.after()));
+          add(line, "old_" + change.key(), shown(change.before()));
+          add(line, "servers_" + change.key(), String.join(",", entry.getValue()));
+        });
     if (changes.size() > MAX_CHANGES) {
       add(line, "changes_left_out", Integer.toString(changes.size() - MAX_CHANGES));
     }

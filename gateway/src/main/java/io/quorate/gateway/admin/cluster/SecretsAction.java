@@ -55,15 +55,10 @@ public record SecretsAction(CatalogClient client, MachineDeparture departure) {
     boolean isDryRun = call.request().dryRun();
     return departure
         .prepare(isDryRun ? List.of() : expelled)
-        .map(
-            down ->
-                CatalogChange.newBuilder()
-                    .setRotateSecrets(request.toBuilder().addAllDownNodes(down)))
-        .<CatalogChanged>compose(
-            change ->
-                isDryRun
-                    ? client.dryRun(call.actor(), change)
-                    : client.change(call.actor(), change))
+        .map(down ->
+            CatalogChange.newBuilder().setRotateSecrets(request.toBuilder().addAllDownNodes(down)))
+        .<CatalogChanged>compose(change ->
+            isDryRun ? client.dryRun(call.actor(), change) : client.change(call.actor(), change))
         .map(begun -> Job.of(begun.getJob()).info());
   }
 

@@ -50,11 +50,10 @@ public record SettingsActions(
         ? checked
         : checked
             .compose(accepted -> atAllServers(Action.RELOAD))
-            .map(
-                all -> {
-                  ReloadAudit.describe(all, call.outcome());
-                  return requireAccepted(all, "not all servers were reloaded");
-                });
+            .map(all -> {
+              ReloadAudit.describe(all, call.outcome());
+              return requireAccepted(all, "not all servers were reloaded");
+            });
   }
 
   private static List<ServerSettings> requireAccepted(
@@ -62,9 +61,8 @@ public record SettingsActions(
     List<String> reasons =
         servers.stream()
             .filter(server -> server.state().equals("rejected"))
-            .map(
-                server ->
-                    "%s %s rejects %s".formatted(server.kind(), server.server(), server.error()))
+            .map(server ->
+                "%s %s rejects %s".formatted(server.kind(), server.server(), server.error()))
             .toList();
     if (!reasons.isEmpty()) {
       throw ErrorCode.CONFLICT.error(outcome + ": " + String.join("; ", reasons));
@@ -126,20 +124,17 @@ public record SettingsActions(
     StatusRequest request = StatusRequest.newBuilder().setConfiguration(true).build();
     String clusterId = catalogs.current().getCluster().getClusterId();
     return NodeFanOut.askAll(catalogs, nodes, Methods.NODE_STATUS, request)
-        .map(
-            replies -> {
-              List<ProcessConfiguration> all = new ArrayList<>();
+        .map(replies -> {
+          List<ProcessConfiguration> all = new ArrayList<>();
+          all.add(new ProcessConfiguration("gateway", SettingsComparison.entries(own.inForce())));
+          replies.forEach((id, reply) -> {
+            if (reply.getClusterId().equals(clusterId)) {
               all.add(
-                  new ProcessConfiguration("gateway", SettingsComparison.entries(own.inForce())));
-              replies.forEach(
-                  (id, reply) -> {
-                    if (reply.getClusterId().equals(clusterId)) {
-                      all.add(
-                          new ProcessConfiguration(
-                              id, SettingsComparison.entries(reply.getConfigurationMap())));
-                    }
-                  });
-              return all;
-            });
+                  new ProcessConfiguration(
+                      id, SettingsComparison.entries(reply.getConfigurationMap())));
+            }
+          });
+          return all;
+        });
   }
 }

@@ -50,13 +50,9 @@ final class SettingsComparison {
             .flatMap(settings -> settings.keySet().stream())
             .distinct()
             .filter(key -> !INDIVIDUAL.matcher(key).matches())
-            .filter(
-                key ->
-                    known.stream()
-                            .map(settings -> settings.getOrDefault(key, ""))
-                            .distinct()
-                            .count()
-                        > 1)
+            .filter(key ->
+                known.stream().map(settings -> settings.getOrDefault(key, "")).distinct().count()
+                    > 1)
             .sorted()
             .toList();
     return servers.stream()
@@ -118,12 +114,11 @@ final class SettingsComparison {
 
   private static List<SettingChange> changes(List<SettingsReport.Change> changes) {
     return changes.stream()
-        .map(
-            change ->
-                new SettingChange(
-                    change.getKey(),
-                    change.hasBefore() ? change.getBefore() : null,
-                    change.hasAfter() ? change.getAfter() : null))
+        .map(change ->
+            new SettingChange(
+                change.getKey(),
+                change.hasBefore() ? change.getBefore() : null,
+                change.hasAfter() ? change.getAfter() : null))
         .toList();
   }
 }

@@ -73,15 +73,11 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
     var create = CreateSnapshotRequest.newBuilder().setGroupId(request.group()).build();
     return groups
         .group(request.group())
-        .compose(
-            group -> {
-              String node =
-                  request.node() == null
-                      ? leaderOf(group)
-                      : memberOf(group, request.node()).nodeId();
-              return nodes.call(
-                  node, Methods.NODE_CREATE_SNAPSHOT, create, snapshotTimeoutMs(group));
-            })
+        .compose(group -> {
+          String node =
+              request.node() == null ? leaderOf(group) : memberOf(group, request.node()).nodeId();
+          return nodes.call(node, Methods.NODE_CREATE_SNAPSHOT, create, snapshotTimeoutMs(group));
+        })
         .map(SnapshotActions::snapshot);
   }
 
@@ -93,16 +89,11 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
             .build();
     return groups
         .group(request.group())
-        .compose(
-            group ->
-                verifyingNode(group, request)
-                    .compose(
-                        node ->
-                            nodes.call(
-                                node,
-                                Methods.NODE_VERIFY_SNAPSHOT,
-                                verify,
-                                snapshotTimeoutMs(group))))
+        .compose(group ->
+            verifyingNode(group, request)
+                .compose(node ->
+                    nodes.call(
+                        node, Methods.NODE_VERIFY_SNAPSHOT, verify, snapshotTimeoutMs(group))))
         .map(SnapshotActions::snapshot);
   }
 
@@ -124,10 +115,9 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
         .group(wanted.group())
         .compose(this::snapshots)
         .map(found -> find(wanted.snapshot(), wanted.node(), found).get(0))
-        .compose(
-            snapshot ->
-                new FileResponse(request, snapshot.sizeBytes(), offset -> piece(snapshot, offset))
-                    .start());
+        .compose(snapshot ->
+            new FileResponse(request, snapshot.sizeBytes(), offset -> piece(snapshot, offset))
+                .start());
   }
 
   private Future<ByteString> piece(SnapshotInfo snapshot, long offset) {
@@ -140,13 +130,12 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
             .build();
     return nodes
         .callAside(snapshot.nodeId(), Methods.NODE_READ_SNAPSHOT, piece, PIECE_TIMEOUT_MS)
-        .map(
-            read -> {
-              if (read.getContent().isEmpty()) {
-                throw ErrorCode.SNAPSHOT_DAMAGED.error("the file is truncated");
-              }
-              return read.getContent();
-            });
+        .map(read -> {
+          if (read.getContent().isEmpty()) {
+            throw ErrorCode.SNAPSHOT_DAMAGED.error("the file is truncated");
+          }
+          return read.getContent();
+        });
   }
 
   /** Returns the snapshots with this id, on one node or on all; fails if there is none. */
@@ -172,12 +161,11 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
   private Future<SnapshotList> deleteSnapshot(DeleteSnapshot request) {
     return groups
         .group(request.group())
-        .compose(
-            group ->
-                snapshots(group)
-                    .map(all -> find(request.snapshot(), request.node(), all))
-                    .compose(found -> Future.join(found.stream().map(this::delete).toList()))
-                    .compose(deleted -> snapshots(group)));
+        .compose(group ->
+            snapshots(group)
+                .map(all -> find(request.snapshot(), request.node(), all))
+                .compose(found -> Future.join(found.stream().map(this::delete).toList()))
+                .compose(deleted -> snapshots(group)));
   }
 
   private Future<ListSnapshotsResponse> delete(SnapshotInfo snapshot) {
@@ -190,17 +178,16 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
             .build();
     return nodes
         .call(snapshot.nodeId(), Methods.NODE_DELETE_SNAPSHOTS, delete, SNAPSHOT_TIMEOUT_MS)
-        .map(
-            remaining -> {
-              if (remaining.getSnapshotsList().stream()
-                  .map(SnapshotActions::snapshot)
-                  .anyMatch(snapshot::equals)) {
-                throw ErrorCode.CONFLICT.error(
-                    "the version of %s can't delete a single snapshot; upgrade it, or delete by keep or older_than"
-                        .formatted(snapshot.nodeId()));
-              }
-              return remaining;
-            });
+        .map(remaining -> {
+          if (remaining.getSnapshotsList().stream()
+              .map(SnapshotActions::snapshot)
+              .anyMatch(snapshot::equals)) {
+            throw ErrorCode.CONFLICT.error(
+                "the version of %s can't delete a single snapshot; upgrade it, or delete by keep or older_than"
+                    .formatted(snapshot.nodeId()));
+          }
+          return remaining;
+        });
   }
 
   private Future<SnapshotList> deleteSnapshots(DeleteSnapshots request) {
@@ -215,13 +202,10 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
         clusterTime.instant().minusMillis(TimeSpan.parseMs(request.olderThan()).orElseThrow());
     return groups
         .group(request.group())
-        .compose(
-            group ->
-                snapshots(group)
-                    .compose(
-                        found ->
-                            deleteAllBut(
-                                group, node -> Math.max(keep, youngerThan(oldest, node, found)))));
+        .compose(group ->
+            snapshots(group)
+                .compose(found ->
+                    deleteAllBut(group, node -> Math.max(keep, youngerThan(oldest, node, found)))));
   }
 
   /** Counts a node's snapshots newer than {@code oldest}; keeps all if the node did not reply. */
@@ -264,15 +248,14 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
       GroupInfo group, Method<Q, ListSnapshotsResponse> method, Function<String, Q> request) {
     List<String> members = group.members().stream().map(MemberInfo::nodeId).toList();
     return NodeFanOut.askEach(members, nodes, method, request)
-        .map(
-            replies ->
-                new SnapshotList(
-                    replies.values().stream()
-                        .flatMap(reply -> reply.getSnapshotsList().stream())
-                        .map(SnapshotActions::snapshot)
-                        .sorted(NEWEST_FIRST)
-                        .toList(),
-                    members.stream().filter(node -> !replies.containsKey(node)).toList()));
+        .map(replies ->
+            new SnapshotList(
+                replies.values().stream()
+                    .flatMap(reply -> reply.getSnapshotsList().stream())
+                    .map(SnapshotActions::snapshot)
+                    .sorted(NEWEST_FIRST)
+                    .toList(),
+                members.stream().filter(node -> !replies.containsKey(node)).toList()));
   }
 
   private static SnapshotInfo snapshot(io.quorate.internal.v1.SnapshotInfo snapshot) {

@@ -53,29 +53,26 @@ final class AgreementAssessment {
    */
   private void settings() {
     Map<String, Map<String, List<String>>> byNameAndValue = new TreeMap<>();
-    nodes.forEach(
-        (nodeId, answered) ->
-            answered
-                .status()
-                .getSharedSettingsMap()
-                .forEach(
-                    (name, value) ->
-                        byNameAndValue
-                            .computeIfAbsent(name, any -> new LinkedHashMap<>())
-                            .computeIfAbsent(value, any -> new ArrayList<>())
-                            .add(nodeId)));
+    nodes.forEach((nodeId, answered) ->
+        answered
+            .status()
+            .getSharedSettingsMap()
+            .forEach((name, value) ->
+                byNameAndValue
+                    .computeIfAbsent(name, any -> new LinkedHashMap<>())
+                    .computeIfAbsent(value, any -> new ArrayList<>())
+                    .add(nodeId)));
     Map<String, List<String>> differences = new TreeMap<>();
     byNameAndValue.forEach((name, byValue) -> differences(name, byValue, differences));
-    differences.forEach(
-        (nodeId, found) ->
-            findings.warning(
-                "settings_differ",
-                nodeId,
-                "%s has other settings than other nodes: %s"
-                    .formatted(nodeId, String.join("; ", found)),
-                "Give all nodes the same values and key files, and run quorate cluster reload,"
-                    + " which names the nodes that need a restart. Until then, backups and restores can fail,"
-                    + " depending on which node leads a group."));
+    differences.forEach((nodeId, found) ->
+        findings.warning(
+            "settings_differ",
+            nodeId,
+            "%s has other settings than other nodes: %s"
+                .formatted(nodeId, String.join("; ", found)),
+            "Give all nodes the same values and key files, and run quorate cluster reload,"
+                + " which names the nodes that need a restart. Until then, backups and restores can fail,"
+                + " depending on which node leads a group."));
   }
 
   private static void differences(
@@ -83,16 +80,14 @@ final class AgreementAssessment {
     Map.Entry<String, List<String>> usual =
         Collections.max(
             byValue.entrySet(), Comparator.comparingInt(value -> value.getValue().size()));
-    byValue.forEach(
-        (value, nodeIds) -> {
-          if (!value.equals(usual.getKey())) {
-            String difference =
-                "%s is %s, but %s on %s"
-                    .formatted(name, value, usual.getKey(), ClusterView.named(usual.getValue()));
-            nodeIds.forEach(
-                id -> byNode.computeIfAbsent(id, any -> new ArrayList<>()).add(difference));
-          }
-        });
+    byValue.forEach((value, nodeIds) -> {
+      if (!value.equals(usual.getKey())) {
+        String difference =
+            "%s is %s, but %s on %s"
+                .formatted(name, value, usual.getKey(), ClusterView.named(usual.getValue()));
+        nodeIds.forEach(id -> byNode.computeIfAbsent(id, any -> new ArrayList<>()).add(difference));
+      }
+    });
   }
 
   /**
@@ -113,13 +108,12 @@ final class AgreementAssessment {
   /** Of two clocks that differ, names the one that is farther from the median. */
   private void clocks() {
     List<Offset> offsets = new ArrayList<>();
-    nodes.forEach(
-        (nodeId, answered) -> {
-          if (answered.status().getTimeMs() != 0) {
-            long mostMs = answered.status().getTimeMs() - answered.sentAtMs();
-            offsets.add(new Offset(nodeId, mostMs - answered.roundTripMs(), mostMs));
-          }
-        });
+    nodes.forEach((nodeId, answered) -> {
+      if (answered.status().getTimeMs() != 0) {
+        long mostMs = answered.status().getTimeMs() - answered.sentAtMs();
+        offsets.add(new Offset(nodeId, mostMs - answered.roundTripMs(), mostMs));
+      }
+    });
     if (offsets.isEmpty()) {
       return;
     }
@@ -164,20 +158,18 @@ final class AgreementAssessment {
     observation
         .answers()
         .flatMap(status -> status.getDuplicatesList().stream())
-        .forEach(
-            process ->
-                addresses
-                    .computeIfAbsent(process.getNodeId(), any -> new TreeSet<>())
-                    .add(process.getAddress()));
-    addresses.forEach(
-        (nodeId, at) ->
-            findings.error(
-                "duplicate_node",
-                nodeId,
-                "a second process claims to be %s, and is rejected; it advertises %s"
-                    .formatted(nodeId, String.join(", ", at)),
-                "Stop that process: it runs on a copy of the node's data directory. Delete the copy,"
-                    + " which lacks what the node has acknowledged since. A new node needs an empty"
-                    + " data directory and a join token."));
+        .forEach(process ->
+            addresses
+                .computeIfAbsent(process.getNodeId(), any -> new TreeSet<>())
+                .add(process.getAddress()));
+    addresses.forEach((nodeId, at) ->
+        findings.error(
+            "duplicate_node",
+            nodeId,
+            "a second process claims to be %s, and is rejected; it advertises %s"
+                .formatted(nodeId, String.join(", ", at)),
+            "Stop that process: it runs on a copy of the node's data directory. Delete the copy,"
+                + " which lacks what the node has acknowledged since. A new node needs an empty"
+                + " data directory and a join token."));
   }
 }

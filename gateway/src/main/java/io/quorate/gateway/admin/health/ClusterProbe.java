@@ -119,18 +119,16 @@ public final class ClusterProbe {
     }
     ask(catalog, nodes)
         .map(observation -> ClusterView.assess(observation, ownFindings(catalogs, nodes)))
-        .onSuccess(
-            view -> {
-              if (latest.get() == mine) { // A newer round may have finished first.
-                seen = view;
-              }
-            })
-        .onComplete(
-            ended -> {
-              mine.endedAtNanos = System.nanoTime();
-              mine.ended = true;
-              mine.result.handle(ended);
-            });
+        .onSuccess(view -> {
+          if (latest.get() == mine) { // A newer round may have finished first.
+            seen = view;
+          }
+        })
+        .onComplete(ended -> {
+          mine.endedAtNanos = System.nanoTime();
+          mine.ended = true;
+          mine.result.handle(ended);
+        });
     return mine.result.future();
   }
 

@@ -37,9 +37,8 @@ public record ClusterView(
     GatewayList gateways,
     @JsonIgnore ClusterObservation observation) {
   private static final Comparator<String> OLDEST_FIRST =
-      Comparator.comparing(
-              (String version) ->
-                  Version.parse(Character.isDigit(version.charAt(0)) ? version : "0"))
+      Comparator.comparing((String version) ->
+              Version.parse(Character.isDigit(version.charAt(0)) ? version : "0"))
           .thenComparing(Comparator.naturalOrder());
 
   /** The most groups that a merged finding lists by name. */

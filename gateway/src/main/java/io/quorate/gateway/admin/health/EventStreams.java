@@ -170,11 +170,10 @@ public final class EventStreams {
     asking = true;
     views
         .get()
-        .onComplete(
-            view -> {
-              asking = false;
-              publish(clients, view, view.succeeded() && isDue(state(view.result())));
-            });
+        .onComplete(view -> {
+          asking = false;
+          publish(clients, view, view.succeeded() && isDue(state(view.result())));
+        });
   }
 
   private boolean isDue(List<?> state) {
@@ -296,11 +295,10 @@ public final class EventStreams {
     json.withObject("/health").remove("checked_at");
     json.withArray("/nodes").forEach(node -> ((ObjectNode) node).remove("uptime_ms"));
     json.withArray("/groups")
-        .forEach(
-            group ->
-                group
-                    .path("members")
-                    .forEach(member -> ((ObjectNode) member).remove("last_contact_ms")));
+        .forEach(group ->
+            group
+                .path("members")
+                .forEach(member -> ((ObjectNode) member).remove("last_contact_ms")));
     return json.toString();
   }
 

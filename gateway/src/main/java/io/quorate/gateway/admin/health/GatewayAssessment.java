@@ -62,15 +62,14 @@ final class GatewayAssessment {
     return leader(observation, groups).stream()
         .flatMap(leader -> leader.getGateways().getGatewaysList().stream())
         .filter(gateway -> !gateway.hasSilentMs() && gateway.getLoad().getAdmitsUnknownMachines())
-        .map(
-            gateway ->
-                new Finding(
-                    FindingCollector.WARNING,
-                    "admission_relaxed",
-                    gateway.getName(),
-                    "the gateway %s admits nodes whose machine keys it does not know"
-                        .formatted(gateway.getName()),
-                    "When all machines have joined, remove admit_unknown_machines from its settings, and restart it."))
+        .map(gateway ->
+            new Finding(
+                FindingCollector.WARNING,
+                "admission_relaxed",
+                gateway.getName(),
+                "the gateway %s admits nodes whose machine keys it does not know"
+                    .formatted(gateway.getName()),
+                "When all machines have joined, remove admit_unknown_machines from its settings, and restart it."))
         .toList();
   }
 
@@ -78,18 +77,16 @@ final class GatewayAssessment {
   static List<Finding> refusedFiles(ClusterObservation observation, List<GroupInfo> groups) {
     return leader(observation, groups).stream()
         .flatMap(leader -> leader.getGateways().getGatewaysList().stream())
-        .filter(
-            gateway ->
-                !gateway.hasSilentMs() && !gateway.getLoad().getCertificateRefusal().isEmpty())
-        .map(
-            gateway ->
-                new Finding(
-                    FindingCollector.WARNING,
-                    "certificate_refused",
-                    gateway.getName(),
-                    "the gateway %s can't use its new TLS files: %s"
-                        .formatted(gateway.getName(), gateway.getLoad().getCertificateRefusal()),
-                    "Replace them before the gateway restarts; they are reloaded within seconds."))
+        .filter(gateway ->
+            !gateway.hasSilentMs() && !gateway.getLoad().getCertificateRefusal().isEmpty())
+        .map(gateway ->
+            new Finding(
+                FindingCollector.WARNING,
+                "certificate_refused",
+                gateway.getName(),
+                "the gateway %s can't use its new TLS files: %s"
+                    .formatted(gateway.getName(), gateway.getLoad().getCertificateRefusal()),
+                "Replace them before the gateway restarts; they are reloaded within seconds."))
         .toList();
   }
 
@@ -97,18 +94,16 @@ final class GatewayAssessment {
   static List<Finding> rejectedSettings(ClusterObservation observation, List<GroupInfo> groups) {
     return leader(observation, groups).stream()
         .flatMap(leader -> leader.getGateways().getGatewaysList().stream())
-        .filter(
-            gateway ->
-                !gateway.hasSilentMs() && !gateway.getLoad().getSettingsRejection().isEmpty())
-        .map(
-            gateway ->
-                new Finding(
-                    FindingCollector.WARNING,
-                    "settings_rejected",
-                    gateway.getName(),
-                    "the gateway %s has rejected a file: %s"
-                        .formatted(gateway.getName(), gateway.getLoad().getSettingsRejection()),
-                    "Correct the file before the gateway restarts, and run quorate cluster reload."))
+        .filter(gateway ->
+            !gateway.hasSilentMs() && !gateway.getLoad().getSettingsRejection().isEmpty())
+        .map(gateway ->
+            new Finding(
+                FindingCollector.WARNING,
+                "settings_rejected",
+                gateway.getName(),
+                "the gateway %s has rejected a file: %s"
+                    .formatted(gateway.getName(), gateway.getLoad().getSettingsRejection()),
+                "Correct the file before the gateway restarts, and run quorate cluster reload."))
         .toList();
   }
 
@@ -184,23 +179,21 @@ final class GatewayAssessment {
             Comparator.<GatewayInfo>comparingLong(one -> resource.open(one) + resource.room(one))
                 .thenComparingLong(resource::open))
         .filter(worst -> resource.open(worst) + leaving > room - resource.room(worst))
-        .map(
-            worst ->
-                String.format(
-                    Locale.ROOT,
-                    "If %s fails, the other gateways have room for %,d of %,d %s. Add a gateway.",
-                    worst.name(),
-                    room - resource.room(worst),
-                    resource.open(worst) + leaving,
-                    resource.word()));
+        .map(worst ->
+            String.format(
+                Locale.ROOT,
+                "If %s fails, the other gateways have room for %,d of %,d %s. Add a gateway.",
+                worst.name(),
+                room - resource.room(worst),
+                resource.open(worst) + leaving,
+                resource.word()));
   }
 
   static List<Finding> findings(GatewayList gateways) {
     return gateways.items().stream()
         .filter(gateway -> gateway.state().equals(UP))
-        .flatMap(
-            gateway ->
-                Arrays.stream(Resource.values()).map(resource -> nearlyFull(gateway, resource)))
+        .flatMap(gateway ->
+            Arrays.stream(Resource.values()).map(resource -> nearlyFull(gateway, resource)))
         .filter(Objects::nonNull)
         .toList();
   }

@@ -95,13 +95,12 @@ final class GroupAssessment {
     return replicas.stream()
         .filter(replica -> replica.getSnapshots() > 0)
         .max(Comparator.comparingLong(ReplicaStatus::getNewestSnapshotIndex))
-        .map(
-            newest ->
-                new GroupSnapshots(
-                    replicas.stream().mapToInt(ReplicaStatus::getSnapshots).sum(),
-                    newest.getNewestSnapshotIndex(),
-                    Objects.toString(Timestamps.orNull(newest.getNewestSnapshotAtMs()), ""),
-                    Math.max(0, logLastIndex - newest.getNewestSnapshotIndex())))
+        .map(newest ->
+            new GroupSnapshots(
+                replicas.stream().mapToInt(ReplicaStatus::getSnapshots).sum(),
+                newest.getNewestSnapshotIndex(),
+                Objects.toString(Timestamps.orNull(newest.getNewestSnapshotAtMs()), ""),
+                Math.max(0, logLastIndex - newest.getNewestSnapshotIndex())))
         .orElse(null);
   }
 

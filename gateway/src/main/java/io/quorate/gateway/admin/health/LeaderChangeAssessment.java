@@ -35,13 +35,12 @@ final class LeaderChangeAssessment {
   /** One change for each term, newest first, from the statuses by node id. */
   static List<LeaderChangeInfo> merge(Map<String, ReplicaStatus> replicas) {
     SortedMap<Long, Report> byTerm = new TreeMap<>(Comparator.reverseOrder());
-    replicas.forEach(
-        (nodeId, replica) -> {
-          for (LeaderChangeStatus change : replica.getLeaderChangesList()) {
-            byTerm.merge(
-                change.getTerm(), new Report(nodeId, change), BinaryOperator.minBy(BEST_FIRST));
-          }
-        });
+    replicas.forEach((nodeId, replica) -> {
+      for (LeaderChangeStatus change : replica.getLeaderChangesList()) {
+        byTerm.merge(
+            change.getTerm(), new Report(nodeId, change), BinaryOperator.minBy(BEST_FIRST));
+      }
+    });
     return byTerm.values().stream().limit(MAX_CHANGES).map(best -> info(best.change())).toList();
   }
 

@@ -23,9 +23,8 @@ final class LinkAssessment {
           .statusOf(nodeId)
           .map(NodeStatus::getBrokenLinksMap)
           .orElse(Map.of())
-          .forEach(
-              (other, relay) ->
-                  links.computeIfAbsent(pair(nodeId, other), ends -> between(ends, relay)));
+          .forEach((other, relay) ->
+              links.computeIfAbsent(pair(nodeId, other), ends -> between(ends, relay)));
     }
     return links;
   }
@@ -48,16 +47,15 @@ final class LinkAssessment {
   /** The findings of this gateway's own broken links, given as the relay of each node. */
   static List<Finding> ofGateway(Map<String, String> relays) {
     return relays.entrySet().stream()
-        .map(
-            link ->
-                new Finding(
-                    FindingCollector.WARNING,
-                    CODE,
-                    link.getKey(),
-                    "the link between this gateway and %s is broken. The node is running, and requests go through %s"
-                        .formatted(link.getKey(), link.getValue()),
-                    "Fix the network between the gateway and %s. The metric quorate_broken_links shows which gateways are affected."
-                        .formatted(link.getKey())))
+        .map(link ->
+            new Finding(
+                FindingCollector.WARNING,
+                CODE,
+                link.getKey(),
+                "the link between this gateway and %s is broken. The node is running, and requests go through %s"
+                    .formatted(link.getKey(), link.getValue()),
+                "Fix the network between the gateway and %s. The metric quorate_broken_links shows which gateways are affected."
+                    .formatted(link.getKey())))
         .toList();
   }
 }

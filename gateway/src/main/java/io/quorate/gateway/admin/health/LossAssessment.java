@@ -30,15 +30,14 @@ public final class LossAssessment {
   static List<Finding> assess(CatalogView catalog) {
     return catalog.getTenantsList().stream()
         .filter(tenant -> LostShards.isDamaged(tenant) && tenant.getRemoveAtMs() == 0)
-        .map(
-            tenant ->
-                new Finding(
-                    FindingCollector.ERROR,
-                    "shards_lost",
-                    "tenant/" + tenant.getName(),
-                    "a recovery has lost the keys of tenant %s in shards %s, which don't serve"
-                        .formatted(tenant.getName(), LostShards.text(tenant)),
-                    LostShards.remedy(tenant.getName())))
+        .map(tenant ->
+            new Finding(
+                FindingCollector.ERROR,
+                "shards_lost",
+                "tenant/" + tenant.getName(),
+                "a recovery has lost the keys of tenant %s in shards %s, which don't serve"
+                    .formatted(tenant.getName(), LostShards.text(tenant)),
+                LostShards.remedy(tenant.getName())))
         .toList();
   }
 
@@ -54,17 +53,15 @@ public final class LossAssessment {
             .flatMap(byNode -> Stream.ofNullable(byNode.get(survivor)))
             .flatMap(replica -> replica.getAbsentShardsList().stream());
     byTenant(lacking, observation.catalog())
-        .forEach(
-            (tenant, shards) ->
-                warnings.add(
-                    "tenant %s loses shards %s, which the replica on %s lacks, unless its log or another group still has them; lost shards don't serve until you restore the tenant or accept the loss"
-                        .formatted(tenant, LostShards.text(shards), survivor)));
+        .forEach((tenant, shards) ->
+            warnings.add(
+                "tenant %s loses shards %s, which the replica on %s lacks, unless its log or another group still has them; lost shards don't serve until you restore the tenant or accept the loss"
+                    .formatted(tenant, LostShards.text(shards), survivor)));
     byTenant(misplaced(plan.groupId(), observation), observation.catalog())
-        .forEach(
-            (tenant, shards) ->
-                warnings.add(
-                    "tenant %s may lose shards %s: their group does not have them, and the recovered catalog may have missed their move"
-                        .formatted(tenant, LostShards.text(shards))));
+        .forEach((tenant, shards) ->
+            warnings.add(
+                "tenant %s may lose shards %s: their group does not have them, and the recovered catalog may have missed their move"
+                    .formatted(tenant, LostShards.text(shards))));
     CatalogView catalog = observation.catalog();
     Memberships.group(catalog, plan.groupId())
         .flatMap(TornTransactions.of(catalog)::ofRecovery)
@@ -100,26 +97,23 @@ public final class LossAssessment {
             Comparator.comparing((ReplicaStatus replica) -> replica.getRole().equals("leader"))
                 .thenComparing(ReplicaStatus::getRevision))
         .map(best -> best.getAbsentShardsList().stream())
-        .orElseGet(
-            () ->
-                observation.catalog().getRoutesList().stream()
-                    .filter(route -> route.getGroupId().equals(groupId))
-                    .map(
-                        route ->
-                            AbsentShards.newBuilder()
-                                .setTenantId(route.getTenantId())
-                                .setFirstShard(route.getFirstShard())
-                                .setLastShard(route.getLastShard())
-                                .build()));
+        .orElseGet(() ->
+            observation.catalog().getRoutesList().stream()
+                .filter(route -> route.getGroupId().equals(groupId))
+                .map(route ->
+                    AbsentShards.newBuilder()
+                        .setTenantId(route.getTenantId())
+                        .setFirstShard(route.getFirstShard())
+                        .setLastShard(route.getLastShard())
+                        .build()));
   }
 
   private static SortedMap<String, BitSet> byTenant(
       Stream<AbsentShards> ranges, CatalogView catalog) {
     Map<Integer, BitSet> byId = new HashMap<>();
-    ranges.forEach(
-        range ->
-            byId.computeIfAbsent(range.getTenantId(), id -> new BitSet())
-                .set(range.getFirstShard(), range.getLastShard() + 1));
+    ranges.forEach(range ->
+        byId.computeIfAbsent(range.getTenantId(), id -> new BitSet())
+            .set(range.getFirstShard(), range.getLastShard() + 1));
     SortedMap<String, BitSet> byName = new TreeMap<>();
     for (TenantRecord tenant : catalog.getTenantsList()) {
       BitSet shards = byId.get(tenant.getTenantId());

@@ -66,18 +66,17 @@ record MembershipAssessment(
     }
     Optional<String> spare =
         spare(node -> !node.getZone().isEmpty() && !byZone.containsKey(node.getZone()));
-    byZone.forEach(
-        (zone, nodes) -> {
-          if (Memberships.isTooManyInOneZone(nodes.size(), voters.size()) && spare.isPresent()) {
-            findings.warning(
-                "zone_shared",
-                groupId,
-                "%s of %s voters of %s are in zone %s: its loss stops the group"
-                    .formatted(nodes.size(), voters.size(), groupId, zone),
-                "Move one to another zone: quorate cluster replace %s %s --group %s"
-                    .formatted(nodes.get(nodes.size() - 1), spare.get(), groupId));
-          }
-        });
+    byZone.forEach((zone, nodes) -> {
+      if (Memberships.isTooManyInOneZone(nodes.size(), voters.size()) && spare.isPresent()) {
+        findings.warning(
+            "zone_shared",
+            groupId,
+            "%s of %s voters of %s are in zone %s: its loss stops the group"
+                .formatted(nodes.size(), voters.size(), groupId, zone),
+            "Move one to another zone: quorate cluster replace %s %s --group %s"
+                .formatted(nodes.get(nodes.size() - 1), spare.get(), groupId));
+      }
+    });
   }
 
   /** A node that could take a replica. */
@@ -93,14 +92,13 @@ record MembershipAssessment(
   /** Warns if the leader's Raft configuration is not the catalog's, although no job changes it. */
   private void drift(String groupId) {
     WantedMembers.Builder actual = WantedMembers.newBuilder();
-    members.forEach(
-        member -> {
-          if (member.learner()) {
-            actual.addLearners(member.nodeId());
-          } else {
-            actual.addVoters(member.nodeId());
-          }
-        });
+    members.forEach(member -> {
+      if (member.learner()) {
+        actual.addLearners(member.nodeId());
+      } else {
+        actual.addVoters(member.nodeId());
+      }
+    });
     WantedMembers wanted = Memberships.of(group);
     if (!Memberships.areSame(actual.build(), wanted)) {
       findings.warning(
@@ -133,14 +131,13 @@ record MembershipAssessment(
     int wanted = Math.min(usual, Memberships.LEAST_VOTERS);
     if (voters.size() < wanted) {
       spare(node -> true)
-          .ifPresent(
-              spare ->
-                  findings.warning(
-                      "few_voters",
-                      groupId,
-                      "%s has %s of %s voters: the loss of one more node can stop it"
-                          .formatted(groupId, voters.size(), wanted),
-                      "Add one: quorate cluster add %s %s".formatted(groupId, spare)));
+          .ifPresent(spare ->
+              findings.warning(
+                  "few_voters",
+                  groupId,
+                  "%s has %s of %s voters: the loss of one more node can stop it"
+                      .formatted(groupId, voters.size(), wanted),
+                  "Add one: quorate cluster add %s %s".formatted(groupId, spare)));
     }
   }
 }

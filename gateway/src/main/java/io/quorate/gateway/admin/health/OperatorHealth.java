@@ -54,22 +54,18 @@ public final class OperatorHealth implements RouteModule {
   public void mount(Router router) {
     router
         .get("/health")
-        .handler(
-            context -> {
-              Context own = vertx.getOrCreateContext();
-              views
-                  .get()
-                  .onComplete(
-                      view ->
-                          own.runOnContext(
-                              here -> {
-                                if (view.succeeded()) {
-                                  JsonResponse.send(
-                                      context, 200, ActionRoutes.json(view.result().health()));
-                                } else {
-                                  context.fail(view.cause());
-                                }
-                              }));
-            });
+        .handler(context -> {
+          Context own = vertx.getOrCreateContext();
+          views
+              .get()
+              .onComplete(view ->
+                  own.runOnContext(here -> {
+                    if (view.succeeded()) {
+                      JsonResponse.send(context, 200, ActionRoutes.json(view.result().health()));
+                    } else {
+                      context.fail(view.cause());
+                    }
+                  }));
+        });
   }
 }

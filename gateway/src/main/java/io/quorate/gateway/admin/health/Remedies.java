@@ -82,10 +82,9 @@ record Remedies(ClusterObservation observation) {
   private boolean isReplaceable(GroupRecord group) {
     return !group.hasChange()
         && usableNodes()
-            .filter(
-                node ->
-                    !MembershipJob.isDrained(node, observation.catalog())
-                        && !group.getReplicasList().contains(node.getNodeId()))
+            .filter(node ->
+                !MembershipJob.isDrained(node, observation.catalog())
+                    && !group.getReplicasList().contains(node.getNodeId()))
             .flatMap(node -> observation.statusOf(node.getNodeId()).stream())
             .anyMatch(status -> !NodeAssessment.isDiskLow(status));
   }

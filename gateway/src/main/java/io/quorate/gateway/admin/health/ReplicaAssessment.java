@@ -120,18 +120,16 @@ record ReplicaAssessment(
             .add(member.nodeId());
       }
     }
-    byIndex.forEach(
-        (index, byChecksum) -> {
-          if (byChecksum.size() > 1) {
-            findings.error(
-                "checksum_mismatch",
-                groupId,
-                "replicas of %s differ at index %s: %s"
-                    .formatted(groupId, index, byChecksum.values()),
-                "Copy all data directories for an analysis; the replica that the others disagree"
-                    + " with is wrong. "
-                    + repair(outvoted(byChecksum.values())));
-          }
-        });
+    byIndex.forEach((index, byChecksum) -> {
+      if (byChecksum.size() > 1) {
+        findings.error(
+            "checksum_mismatch",
+            groupId,
+            "replicas of %s differ at index %s: %s".formatted(groupId, index, byChecksum.values()),
+            "Copy all data directories for an analysis; the replica that the others disagree"
+                + " with is wrong. "
+                + repair(outvoted(byChecksum.values())));
+      }
+    });
   }
 }

@@ -125,15 +125,13 @@ final class RootCauses {
       GroupInfo group, String nodeId, String subject, List<Finding> open) {
     Optional<Cause> impairment =
         Optional.ofNullable(impairments.get(nodeId))
-            .or(
-                () ->
-                    take(open, subject, SLOW_APPLY::equals).stream()
-                        .findFirst()
-                        .map(finding -> merge(group, finding)));
-    impairment.ifPresent(
-        cause ->
-            take(open, subject, code -> SYMPTOMS.contains(code) || STALLS.contains(code))
-                .forEach(finding -> cause.addConsequence(group, finding)));
+            .or(() ->
+                take(open, subject, SLOW_APPLY::equals).stream()
+                    .findFirst()
+                    .map(finding -> merge(group, finding)));
+    impairment.ifPresent(cause ->
+        take(open, subject, code -> SYMPTOMS.contains(code) || STALLS.contains(code))
+            .forEach(finding -> cause.addConsequence(group, finding)));
     return impairment;
   }
 

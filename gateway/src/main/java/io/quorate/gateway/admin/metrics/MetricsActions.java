@@ -61,13 +61,12 @@ public record MetricsActions(
               byStep.computeIfAbsent(axis.stepMs(), step -> new RecentReports<>());
           return tenants
               .tenant(call, call.request().tenant())
-              .compose(
-                  tenant ->
-                      recent
-                          .get(
-                              call.caller(),
-                              () -> read(MetricSource.TENANT.key(tenant.getTenantId()), axis))
-                          .map(reply -> ofTenant(tenant, reply, axis)));
+              .compose(tenant ->
+                  recent
+                      .get(
+                          call.caller(),
+                          () -> read(MetricSource.TENANT.key(tenant.getTenantId()), axis))
+                      .map(reply -> ofTenant(tenant, reply, axis)));
         });
   }
 
@@ -77,21 +76,19 @@ public record MetricsActions(
 
   private Future<MetricsInfo> ofProcesses(TimeAxis axis) {
     return read(MetricSource.NODE.key(), axis)
-        .map(
-            reply -> {
-              List<MetricsInfo.Series> series =
-                  new ArrayList<>(axis.series(own.read(axis.stepMs()), key -> "gateway", 0));
-              series.addAll(axis.series(reply, MetricSource.NODE::id, 0));
-              series.sort(Comparator.comparing(MetricsInfo.Series::source));
-              return info(axis, series, reply.getUnansweredList());
-            });
+        .map(reply -> {
+          List<MetricsInfo.Series> series =
+              new ArrayList<>(axis.series(own.read(axis.stepMs()), key -> "gateway", 0));
+          series.addAll(axis.series(reply, MetricSource.NODE::id, 0));
+          series.sort(Comparator.comparing(MetricsInfo.Series::source));
+          return info(axis, series, reply.getUnansweredList());
+        });
   }
 
   private Future<MetricsInfo> ofCluster(TimeAxis axis) {
     return read(MetricSource.CLUSTER.key(), axis)
-        .map(
-            reply ->
-                info(axis, axis.series(reply, key -> "cluster", 0), reply.getUnansweredList()));
+        .map(reply ->
+            info(axis, axis.series(reply, key -> "cluster", 0), reply.getUnansweredList()));
   }
 
   private Future<MetricsInfo> ofNode(String nodeId, TimeAxis axis) {
@@ -157,10 +154,9 @@ public record MetricsActions(
             Methods.NODE_METRICS,
             id -> request,
             replies -> 2 * replies.size() > members.size())
-        .map(
-            replies ->
-                replies.values().stream()
-                    .max(Comparator.comparingInt(MetricsReply::getKnownValues))
-                    .orElseGet(() -> MetricsReply.newBuilder().addAllUnanswered(members).build()));
+        .map(replies ->
+            replies.values().stream()
+                .max(Comparator.comparingInt(MetricsReply::getKnownValues))
+                .orElseGet(() -> MetricsReply.newBuilder().addAllUnanswered(members).build()));
   }
 }

@@ -99,14 +99,13 @@ public record DefinitionActions(TenantActions tenants, ScheduleActions schedules
             : tenants.passwordHash().apply(Passwords.oneTime());
     return hash.compose(
             unknown -> {
-              users.forEach(
-                  user ->
-                      request
-                          .addUsersBuilder()
-                          .setUsername(user.name())
-                          .addAllRoles(user.roles())
-                          .setDisabled(user.disabled())
-                          .setPasswordHash(user.serviceAccount() ? "" : unknown));
+              users.forEach(user ->
+                  request
+                      .addUsersBuilder()
+                      .setUsername(user.name())
+                      .addAllRoles(user.roles())
+                      .setDisabled(user.disabled())
+                      .setPasswordHash(user.serviceAccount() ? "" : unknown));
               return forAnyLeader(
                   call,
                   ActionRoutes.conditional(put.ifMatch(), put.ifNoneMatch())
@@ -114,12 +113,11 @@ public record DefinitionActions(TenantActions tenants, ScheduleActions schedules
             })
         .compose(change -> call.submit(tenants.client(), change))
         .map(CatalogChanged::getApplied)
-        .map(
-            applied ->
-                new AppliedDefinition(
-                    applied.hasBefore() ? current(applied.getBefore()) : null,
-                    definition(applied.getAfter()),
-                    DefinitionTags.of(applied.getAfter())));
+        .map(applied ->
+            new AppliedDefinition(
+                applied.hasBefore() ? current(applied.getBefore()) : null,
+                definition(applied.getAfter()),
+                DefinitionTags.of(applied.getAfter())));
   }
 
   private Future<CatalogChange.Builder> forAnyLeader(
@@ -228,13 +226,12 @@ public record DefinitionActions(TenantActions tenants, ScheduleActions schedules
     Schedule schedule = schedule(tenant.getBackupSchedule());
     List<User> users =
         state.getUsersList().stream()
-            .map(
-                user ->
-                    new User(
-                        user.getUsername(),
-                        user.getRolesList(),
-                        user.getPasswordHash().isEmpty(),
-                        user.getDisabled()))
+            .map(user ->
+                new User(
+                    user.getUsername(),
+                    user.getRolesList(),
+                    user.getPasswordHash().isEmpty(),
+                    user.getDisabled()))
             .toList();
     if (tenant.getShards() == 0) {
       return new TenantDefinition(

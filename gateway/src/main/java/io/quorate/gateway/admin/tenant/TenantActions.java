@@ -115,11 +115,10 @@ public record TenantActions(
     NewPassword.require(owner.password(), owner.username());
     return passwordHash
         .apply(owner.password())
-        .compose(
-            hash -> {
-              create.getOwnerBuilder().setUsername(owner.username()).setPasswordHash(hash);
-              return change(call, CatalogChange.newBuilder().setCreateTenant(create));
-            });
+        .compose(hash -> {
+          create.getOwnerBuilder().setUsername(owner.username()).setPasswordHash(hash);
+          return change(call, CatalogChange.newBuilder().setCreateTenant(create));
+        });
   }
 
   private Future<TenantInfo> update(Call<UpdateTenant> call) {

@@ -39,12 +39,11 @@ public record VersionRuleActions(CatalogSource catalogs, CatalogClient client) {
     TenantRecord known = catalogs.tenantOf(call.caller(), call.request().tenant());
     return client
         .tenant(known.getName())
-        .map(
-            found ->
-                found
-                    .filter(tenant -> tenant.getTenantId() == known.getTenantId())
-                    .map(VersionRuleRecords::infos)
-                    .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant")));
+        .map(found ->
+            found
+                .filter(tenant -> tenant.getTenantId() == known.getTenantId())
+                .map(VersionRuleRecords::infos)
+                .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant")));
   }
 
   private Future<VersionRuleInfo> set(Call<SetVersionRule> call) {

@@ -221,12 +221,11 @@ public final class Callers {
             .build();
     catalog
         .record(List.of(event))
-        .onFailure(
-            failure ->
-                log.warn(
-                    "use of a certificate not written to the audit log tenant={} error={}",
-                    tenant,
-                    failure.getMessage()));
+        .onFailure(failure ->
+            log.warn(
+                "use of a certificate not written to the audit log tenant={} error={}",
+                tenant,
+                failure.getMessage()));
   }
 
   /**
@@ -258,11 +257,10 @@ public final class Callers {
         tenants
             .find(name)
             .filter(found -> found.getShards() > 0)
-            .orElseThrow(
-                () ->
-                    EtcdException.own(
-                        GrpcStatus.UNAVAILABLE,
-                        "tenant " + name + " of etcd.anonymous_tenant does not exist"));
+            .orElseThrow(() ->
+                EtcdException.own(
+                    GrpcStatus.UNAVAILABLE,
+                    "tenant " + name + " of etcd.anonymous_tenant does not exist"));
     Principal known = anonymous;
     Principal owner =
         known != null && known.tenantId() == tenant.getTenantId()

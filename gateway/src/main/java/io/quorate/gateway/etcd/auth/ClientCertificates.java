@@ -168,11 +168,10 @@ final class ClientCertificates {
     int tenantId =
         authorities
             .tenantOf(binding)
-            .orElseThrow(
-                () ->
-                    new CertificateException(
-                        "its common name is bound to no tenant; an operator binds it with: quorate etcd shared-ca bind %s %s --tenant TENANT"
-                            .formatted(shared.getName(), name)));
+            .orElseThrow(() ->
+                new CertificateException(
+                    "its common name is bound to no tenant; an operator binds it with: quorate etcd shared-ca bind %s %s --tenant TENANT"
+                        .formatted(shared.getName(), name)));
     return new Holder(tenantId, name, authority.der(), validUntilMs, binding);
   }
 

@@ -83,26 +83,23 @@ final class UserCache {
           .user(tenant, name.username())
           .onFailure(
               failure -> log.debug("user not read, keeping its roles tenant={}", tenant, failure))
-          .map(
-              found -> {
-                isKnown = true;
-                update(
-                    found
-                        .filter(
-                            user -> user.getTenantId() == name.tenantId() && !user.getDisabled())
-                        .map(UserRecord::getRolesList));
-                return found;
-              });
+          .map(found -> {
+            isKnown = true;
+            update(
+                found
+                    .filter(user -> user.getTenantId() == name.tenantId() && !user.getDisabled())
+                    .map(UserRecord::getRolesList));
+            return found;
+          });
     }
 
     @Override
     protected Optional<Principal> principalIn(CatalogView view) {
       Optional<String> tenant = tenants.find(name.tenantId()).map(TenantRecord::getName);
       return value()
-          .flatMap(
-              roles ->
-                  tenant.map(
-                      named -> verifier.principal(name.tenantId(), named, name.username(), roles)));
+          .flatMap(roles ->
+              tenant.map(
+                  named -> verifier.principal(name.tenantId(), named, name.username(), roles)));
     }
   }
 }

@@ -82,13 +82,12 @@ final class AuditRoutesTest {
             TenantRecord.newBuilder().setTenantId(3).setName("b").build());
     CatalogSource catalogs = new TestCatalogs(view);
     Access access =
-        new Access(
-            authorization -> {
-              String[] who = String.valueOf(authorization).substring(7).split("@", 2);
-              Role role = Role.ofId(who[0]).orElseThrow();
-              int tenantId = who[1].equals("system") ? 1 : who[1].equals("a") ? 2 : 3;
-              return TestCatalogs.principal(tenantId, who[1], Set.of(role));
-            });
+        new Access(authorization -> {
+          String[] who = String.valueOf(authorization).substring(7).split("@", 2);
+          Role role = Role.ofId(who[0]).orElseThrow();
+          int tenantId = who[1].equals("system") ? 1 : who[1].equals("a") ? 2 : 3;
+          return TestCatalogs.principal(tenantId, who[1], Set.of(role));
+        });
     CatalogClient client = new CatalogClient(new Listing(), catalogs, 3_000);
     AuditRoutes audit =
         new AuditRoutes(access, catalogs, client, new AuditReader(client), Clock.systemUTC());
@@ -250,12 +249,11 @@ final class AuditRoutesTest {
     brokenFrom = CatalogKeys.auditLine(CLUSTER, 250);
     assertThatThrownBy(() -> export(new HttpClientOptions()))
         .hasCauseInstanceOf(HttpClosedException.class);
-    assertThatThrownBy(
-            () ->
-                export(
-                    new HttpClientOptions()
-                        .setProtocolVersion(HttpVersion.HTTP_2)
-                        .setHttp2ClearTextUpgrade(false)))
+    assertThatThrownBy(() ->
+            export(
+                new HttpClientOptions()
+                    .setProtocolVersion(HttpVersion.HTTP_2)
+                    .setHttp2ClearTextUpgrade(false)))
         .hasCauseInstanceOf(StreamResetException.class)
         .extracting(e -> ((StreamResetException) e.getCause()).getCode())
         .isEqualTo(Exchange.INTERNAL_ERROR);
@@ -266,13 +264,12 @@ final class AuditRoutesTest {
     HttpClient client = VERTX.createHttpClient(options);
     client
         .request(HttpMethod.GET, server.actualPort(), "127.0.0.1", "/admin/v1/audit")
-        .compose(
-            request ->
-                request
-                    .putHeader("Authorization", "Bearer admin@system")
-                    .putHeader("Accept", "application/x-ndjson")
-                    .send()
-                    .compose(HttpClientResponse::body))
+        .compose(request ->
+            request
+                .putHeader("Authorization", "Bearer admin@system")
+                .putHeader("Accept", "application/x-ndjson")
+                .send()
+                .compose(HttpClientResponse::body))
         .toCompletionStage()
         .toCompletableFuture()
         .orTimeout(60, TimeUnit.SECONDS)

@@ -301,13 +301,12 @@ final class ClusterViewTest {
         new TestCluster(4)
             .member("g1", "n2", 3, n4 -> n4.setLearner(true))
             .node("n4", n4 -> n4.removeReplicas(1))
-            .view(
-                catalog ->
-                    catalog
-                        .getGroupsBuilder(1)
-                        .clearLearners()
-                        .clearReplicas()
-                        .addAllReplicas(List.of("n1", "n2", "n3")));
+            .view(catalog ->
+                catalog
+                    .getGroupsBuilder(1)
+                    .clearLearners()
+                    .clearReplicas()
+                    .addAllReplicas(List.of("n1", "n2", "n3")));
 
     assertThat(view.health().findings())
         .extracting(finding -> finding.code() + " " + finding.subject())
@@ -494,17 +493,15 @@ final class ClusterViewTest {
   void longRevisionsOfAnEtcdTenantAreANoticeOnly() {
     TestCluster cluster = new TestCluster(3);
     List.of("n1", "n2", "n3")
-        .forEach(
-            node ->
-                cluster.replica("g1", node, replica -> replica.setRevision(RevisionLimits.SHORT)));
+        .forEach(node ->
+            cluster.replica("g1", node, replica -> replica.setRevision(RevisionLimits.SHORT)));
     for (boolean etcd : List.of(true, false)) {
       var health =
           cluster
-              .view(
-                  catalog -> {
-                    catalog.addTenantsBuilder().setTenantId(9).setShards(1).setEtcd(etcd);
-                    catalog.addRoutesBuilder().setTenantId(9).setGroupId("g1");
-                  })
+              .view(catalog -> {
+                catalog.addTenantsBuilder().setTenantId(9).setShards(1).setEtcd(etcd);
+                catalog.addRoutesBuilder().setTenantId(9).setGroupId("g1");
+              })
               .health();
 
       assertThat(health.healthy()).isTrue();

@@ -36,12 +36,13 @@ final class GroupOccupancyTest {
               leader.setDataBytes(1_000).addTenantsBuilder().setTenantId(id).setDataBytes(id));
     }
     return Objects.requireNonNull(
-        g1(catalog -> {
-              for (int id = 10; id < 10 + tenants; id++) {
-                catalog.addTenantsBuilder().setTenantId(id).setName("t" + id);
-                catalog.addRoutesBuilder().setTenantId(id).setGroupId("g1").setLastShard(3);
-              }
-            })
+        g1(
+                catalog -> {
+                  for (int id = 10; id < 10 + tenants; id++) {
+                    catalog.addTenantsBuilder().setTenantId(id).setName("t" + id);
+                    catalog.addRoutesBuilder().setTenantId(id).setGroupId("g1").setLastShard(3);
+                  }
+                })
             .contents());
   }
 
@@ -90,14 +91,12 @@ final class GroupOccupancyTest {
   @Test
   void aReplicaThatIsOnlyAddedComesFromNoNode() {
     GroupInfo group =
-        g1(
-            catalog -> {
-              catalog.addJobsBuilder().setJobId(7).setAutopilotReason("n3 is silent");
-              GroupChange.Builder change =
-                  catalog.getGroupsBuilder(1).getChangeBuilder().setJobId(7);
-              change.getBeforeBuilder().addAllVoters(List.of("n1", "n2", "n3"));
-              change.getWantedBuilder().addAllVoters(List.of("n1", "n2", "n4")).addLearners("n5");
-            });
+        g1(catalog -> {
+          catalog.addJobsBuilder().setJobId(7).setAutopilotReason("n3 is silent");
+          GroupChange.Builder change = catalog.getGroupsBuilder(1).getChangeBuilder().setJobId(7);
+          change.getBeforeBuilder().addAllVoters(List.of("n1", "n2", "n3"));
+          change.getWantedBuilder().addAllVoters(List.of("n1", "n2", "n4")).addLearners("n5");
+        });
 
     assertThat(group.moves())
         .containsExactly(

@@ -86,13 +86,12 @@ final class LeaderChangeAssessmentTest {
     assertThat(healthInMinute(16).state()).isEqualTo("healthy");
     assertThat(healthInMinute(16).notices())
         .singleElement()
-        .satisfies(
-            notice -> {
-              assertThat(notice.code()).isEqualTo("frequent_elections");
-              assertThat(notice.subject()).isEqualTo("g1");
-              assertThat(notice.message())
-                  .endsWith("the disk of n1 was slow (3), n3 stopped responding (1)");
-            });
+        .satisfies(notice -> {
+          assertThat(notice.code()).isEqualTo("frequent_elections");
+          assertThat(notice.subject()).isEqualTo("g1");
+          assertThat(notice.message())
+              .endsWith("the disk of n1 was slow (3), n3 stopped responding (1)");
+        });
     assertThat(healthInMinute(18).notices()).isEmpty();
   }
 }

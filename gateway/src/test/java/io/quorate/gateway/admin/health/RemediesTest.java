@@ -115,11 +115,10 @@ final class RemediesTest {
     ClusterView view =
         cluster
             .silence("n3")
-            .view(
-                catalog -> {
-                  catalog.getClusterBuilder().setAutopilot(true);
-                  change.accept(catalog);
-                });
+            .view(catalog -> {
+              catalog.getClusterBuilder().setAutopilot(true);
+              change.accept(catalog);
+            });
     return remedies(view).stream().anyMatch(remedy -> remedy.contains("autopilot"));
   }
 
@@ -171,15 +170,14 @@ final class RemediesTest {
         new TestCluster(3)
             .replica("meta", "n1", n1 -> n1.removeMembers(2).removeMembers(1))
             .silence("n2", "n3")
-            .view(
-                catalog ->
-                    giveUpTwo(catalog)
-                        .getGroupsBuilder(1)
-                        .getChangeBuilder()
-                        .setJobId(4)
-                        .getWantedBuilder()
-                        .addVoters("n1")
-                        .setSurvivor("n1"));
+            .view(catalog ->
+                giveUpTwo(catalog)
+                    .getGroupsBuilder(1)
+                    .getChangeBuilder()
+                    .setJobId(4)
+                    .getWantedBuilder()
+                    .addVoters("n1")
+                    .setSurvivor("n1"));
 
     assertThat(remedies(view))
         .hasSize(3)

@@ -98,18 +98,17 @@ record BoltReader(FileChannel file, int pageBytes, long root) {
     visit(
         page(root),
         0,
-        bounded(
-            (flags, name, value) -> {
-              if ((flags & SUBBUCKET) != 0 && Arrays.equals(name, wanted)) {
-                ByteBuffer head = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
-                long page = head.getLong(0);
-                // A small bucket is inline: its only page follows its header.
-                found.add(
-                    page == 0
-                        ? head.position(BUCKET_HEAD_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN)
-                        : page(page));
-              }
-            }));
+        bounded((flags, name, value) -> {
+          if ((flags & SUBBUCKET) != 0 && Arrays.equals(name, wanted)) {
+            ByteBuffer head = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+            long page = head.getLong(0);
+            // A small bucket is inline: its only page follows its header.
+            found.add(
+                page == 0
+                    ? head.position(BUCKET_HEAD_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN)
+                    : page(page));
+          }
+        }));
     if (!found.isEmpty()) {
       visit(found.get(0), 0, bounded(visitor));
     }

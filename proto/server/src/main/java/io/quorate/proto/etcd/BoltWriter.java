@@ -121,12 +121,11 @@ final class BoltWriter {
    */
   void finish(SortedMap<String, Long> buckets) {
     List<Element> elements = new ArrayList<>();
-    buckets.forEach(
-        (name, page) ->
-            elements.add(
-                new Element(
-                    name.getBytes(StandardCharsets.US_ASCII),
-                    Bolt.allocate(Bolt.BUCKET_HEAD_BYTES).putLong(page).array())));
+    buckets.forEach((name, page) ->
+        elements.add(
+            new Element(
+                name.getBytes(StandardCharsets.US_ASCII),
+                Bolt.allocate(Bolt.BUCKET_HEAD_BYTES).putLong(page).array())));
     if (write(leaf(elements, Bolt.SUBBUCKET)) != rootPage) {
       throw new IllegalStateException("the root is not page " + rootPage);
     }

@@ -98,13 +98,12 @@ public final class SnapshotLeases {
   /** The records, by id. */
   Iterator<StoredLease> records() {
     return leases.entrySet().stream()
-        .map(
-            lease ->
-                StoredLease.newBuilder()
-                    .setID(lease.getKey())
-                    .setTTL(lease.getValue().ttlSeconds())
-                    .setRemainingTTL(lease.getValue().remainingSeconds())
-                    .build())
+        .map(lease ->
+            StoredLease.newBuilder()
+                .setID(lease.getKey())
+                .setTTL(lease.getValue().ttlSeconds())
+                .setRemainingTTL(lease.getValue().remainingSeconds())
+                .build())
         .iterator();
   }
 }

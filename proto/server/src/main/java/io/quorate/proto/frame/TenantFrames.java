@@ -123,10 +123,8 @@ final class TenantFrames {
     List<ReadResult.TimedVersion> marked = new ArrayList<>();
     plain
         .versions()
-        .forEach(
-            version ->
-                marked.add(
-                    new ReadResult.TimedVersion(version.timeMs(), version.entry(), in.flag())));
+        .forEach(version ->
+            marked.add(new ReadResult.TimedVersion(version.timeMs(), version.entry(), in.flag())));
     ReadResult.VersionPage page = new ReadResult.VersionPage(plain.more(), marked);
     WriteFrames.requireExtension(hasGaps(page), "a gap");
     return page;

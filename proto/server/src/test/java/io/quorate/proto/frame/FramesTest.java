@@ -336,46 +336,43 @@ class FramesTest {
             entry("read-request-changes", changes()),
             entry("read-reply-changed", changed()));
     frames()
-        .forEach(
-            (name, bytes) ->
-                assertThat(READERS.get(name).apply(bytes))
-                    .as(name)
-                    .usingRecursiveComparison()
-                    .isEqualTo(expected.get(name)));
+        .forEach((name, bytes) ->
+            assertThat(READERS.get(name).apply(bytes))
+                .as(name)
+                .usingRecursiveComparison()
+                .isEqualTo(expected.get(name)));
   }
 
   @Test
   void everyTruncationAndEveryExtraByteIsMalformed() {
     frames()
-        .forEach(
-            (name, whole) -> {
-              for (int length = 0; length <= whole.length + 1; length++) {
-                byte[] other = Arrays.copyOf(whole, length);
-                if (length != whole.length) {
-                  assertThatThrownBy(() -> READERS.get(name).apply(other))
-                      .as("%s, %d bytes", name, length)
-                      .isInstanceOf(MalformedException.class);
-                }
-              }
-            });
+        .forEach((name, whole) -> {
+          for (int length = 0; length <= whole.length + 1; length++) {
+            byte[] other = Arrays.copyOf(whole, length);
+            if (length != whole.length) {
+              assertThatThrownBy(() -> READERS.get(name).apply(other))
+                  .as("%s, %d bytes", name, length)
+                  .isInstanceOf(MalformedException.class);
+            }
+          }
+        });
   }
 
   @Test
   void damageIsMalformedOrAnotherFrame() {
     Random random = new Random(3);
     frames()
-        .forEach(
-            (name, whole) -> {
-              for (int i = 0; i < 5_000; i++) {
-                byte[] damaged = whole.clone();
-                damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-                try {
-                  assertThat(READERS.get(name).apply(damaged)).isNotNull();
-                } catch (MalformedException expected) {
-                  assertThat(expected).hasMessageMatching("(?s).+");
-                }
-              }
-            });
+        .forEach((name, whole) -> {
+          for (int i = 0; i < 5_000; i++) {
+            byte[] damaged = whole.clone();
+            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+            try {
+              assertThat(READERS.get(name).apply(damaged)).isNotNull();
+            } catch (MalformedException expected) {
+              assertThat(expected).hasMessageMatching("(?s).+");
+            }
+          }
+        });
   }
 
   @Test

@@ -98,16 +98,14 @@ public final class CutCoordinator implements Cuts {
               : CompletableFuture.completedStage(true);
       return paused
           .thenCompose(drained -> rounds.observe(groupIds, observe))
-          .thenCompose(
-              observed -> {
-                long atMs = wallClockMs.getAsLong();
-                // Round two also runs after a failure of round one, since it ends the holds.
-                return rounds
-                    .confirm(
-                        observed,
-                        ConfirmRequest.newBuilder().setTenantId(tenantId).setHoldId(holdId))
-                    .thenCompose(result -> decide(result, atMs));
-              });
+          .thenCompose(observed -> {
+            long atMs = wallClockMs.getAsLong();
+            // Round two also runs after a failure of round one, since it ends the holds.
+            return rounds
+                .confirm(
+                    observed, ConfirmRequest.newBuilder().setTenantId(tenantId).setHoldId(holdId))
+                .thenCompose(result -> decide(result, atMs));
+          });
     }
 
     /** Ends with a cut or an error, or starts the next attempt. */

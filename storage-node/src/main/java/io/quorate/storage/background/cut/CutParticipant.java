@@ -72,12 +72,11 @@ public final class CutParticipant {
     List<CompletionStage<RoundReply>> replies = new ArrayList<>();
     request
         .getRevisionsMap()
-        .forEach(
-            (groupId, revision) ->
-                replies.add(
-                    confirmGroup(groupId, revision, request)
-                        .whenComplete((reply, error) -> release(request.getHoldId(), groupId))
-                        .thenApply(reply -> withHoldWait(reply, groupId, payer))));
+        .forEach((groupId, revision) ->
+            replies.add(
+                confirmGroup(groupId, revision, request)
+                    .whenComplete((reply, error) -> release(request.getHoldId(), groupId))
+                    .thenApply(reply -> withHoldWait(reply, groupId, payer))));
     return merged(replies);
   }
 
@@ -111,9 +110,8 @@ public final class CutParticipant {
     return group
         .readState(
             view -> early.filter(made -> group.leaderTerm() == term).orElseGet(check).reply(view))
-        .exceptionally(
-            error ->
-                failed(groupId, String.valueOf(GrpcFailure.unwrap(error).getMessage())).build())
+        .exceptionally(error ->
+            failed(groupId, String.valueOf(GrpcFailure.unwrap(error).getMessage())).build())
         .toCompletableFuture()
         .completeOnTimeout(
             late, Math.max(MIN_QUORUM_MS, request.getTimeoutMs()), TimeUnit.MILLISECONDS);
@@ -144,11 +142,10 @@ public final class CutParticipant {
     List<CompletableFuture<RoundReply>> parts =
         replies.stream().map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              RoundReply.Builder all = RoundReply.newBuilder();
-              parts.forEach(part -> all.mergeFrom(part.join()));
-              return all.build();
-            });
+        .thenApply(done -> {
+          RoundReply.Builder all = RoundReply.newBuilder();
+          parts.forEach(part -> all.mergeFrom(part.join()));
+          return all.build();
+        });
   }
 }

@@ -151,10 +151,9 @@ public final class CutRecorder {
       return CompletableFuture.completedStage(false);
     }
     CompletableFuture<Boolean> saved = new CompletableFuture<>();
-    executor.execute(
-        () -> {
-          var unused = beginTransfer().thenAccept(saved::complete);
-        });
+    executor.execute(() -> {
+      var unused = beginTransfer().thenAccept(saved::complete);
+    });
     return saved.completeOnTimeout(false, TRANSFER_WAIT_MS, TimeUnit.MILLISECONDS);
   }
 
@@ -332,15 +331,13 @@ public final class CutRecorder {
                 List.of(
                     new Command.Guard(CUT_KEY, modRevision), new Command.Guard(MOVE_KEY, lastMove)),
                 List.of(new Command.Mutation(CUT_KEY, false, CutRecords.encode(record)))))
-        .thenApply(
-            result -> {
-              if (result instanceof CommandResult.Committed committed) {
-                written =
-                    new Written(term, committed.revision(), record, record.getCut().getAtMs());
-                return true;
-              }
-              return false;
-            });
+        .thenApply(result -> {
+          if (result instanceof CommandResult.Committed committed) {
+            written = new Written(term, committed.revision(), record, record.getCut().getAtMs());
+            return true;
+          }
+          return false;
+        });
   }
 
   private static long modRevision(Group meta, byte[] key) {

@@ -116,10 +116,9 @@ record GroupCheck(
               point -> reply.putPoints(groupId, point), () -> reply.addChanged(groupId));
     }
     activity
-        .flatMap(
-            known ->
-                pointAt(view, known.getSince().getRevision())
-                    .map(since -> known.toBuilder().setSince(since).build()))
+        .flatMap(known ->
+            pointAt(view, known.getSince().getRevision())
+                .map(since -> known.toBuilder().setSince(since).build()))
         .ifPresent(known -> reply.putActivity(groupId, known));
     return reply.build();
   }

@@ -47,14 +47,13 @@ final class GroupHolds {
     var unused =
         ended
             .completeOnTimeout(false, holdNanos, TimeUnit.NANOSECONDS)
-            .thenRun(
-                () -> {
-                  holds.remove(key);
-                  long nowNanos = System.nanoTime();
-                  long usedNanos = nowNanos - drained.getNow(startNanos);
-                  limiter.refund(groupId, payer, Math.max(0, holdNanos - usedNanos), nowNanos);
-                  hold.release();
-                });
+            .thenRun(() -> {
+              holds.remove(key);
+              long nowNanos = System.nanoTime();
+              long usedNanos = nowNanos - drained.getNow(startNanos);
+              limiter.refund(groupId, payer, Math.max(0, holdNanos - usedNanos), nowNanos);
+              hold.release();
+            });
     return Optional.of(drained);
   }
 

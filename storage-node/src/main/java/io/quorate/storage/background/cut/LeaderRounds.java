@@ -65,14 +65,13 @@ final class LeaderRounds {
   /** Round one. It follows one redirect for each group. */
   CompletionStage<RoundReply> observe(Set<String> groupIds, ObserveRequest request) {
     return observe(groupIds, request, request.getHoldMs(), times::observed)
-        .thenCompose(
-            first -> {
-              Set<String> redirected = first.getLeadersMap().keySet();
-              RoundReply.Builder others = first.toBuilder().clearLeaders();
-              redirected.forEach(others::removeFailed);
-              return observe(redirected, request, request.getHoldMs(), times::observed)
-                  .thenApply(second -> others.mergeFrom(second).build());
-            });
+        .thenCompose(first -> {
+          Set<String> redirected = first.getLeadersMap().keySet();
+          RoundReply.Builder others = first.toBuilder().clearLeaders();
+          redirected.forEach(others::removeFailed);
+          return observe(redirected, request, request.getHoldMs(), times::observed)
+              .thenApply(second -> others.mergeFrom(second).build());
+        });
   }
 
   private CompletionStage<RoundReply> observe(
@@ -117,21 +116,19 @@ final class LeaderRounds {
     List<CompletionStage<RoundReply>> replies = new ArrayList<>();
     long startNanos = nanoTime.getAsLong();
     byLeader(groupIds)
-        .forEach(
-            (nodeId, led) ->
-                replies.add(
-                    call.apply(nodeId, led)
-                        .thenApply(
-                            reply -> {
-                              measure.accept(msSince(startNanos));
-                              return reply;
-                            })
-                        .toCompletableFuture()
-                        // The timeout must not complete the stage that measures.
-                        .copy()
-                        .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
-                        .exceptionally(error -> unanswered(nodeId, led, GrpcFailure.unwrap(error)))
-                        .thenApply(reply -> learn(nodeId, led, reply))));
+        .forEach((nodeId, led) ->
+            replies.add(
+                call.apply(nodeId, led)
+                    .thenApply(reply -> {
+                      measure.accept(msSince(startNanos));
+                      return reply;
+                    })
+                    .toCompletableFuture()
+                    // The timeout must not complete the stage that measures.
+                    .copy()
+                    .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+                    .exceptionally(error -> unanswered(nodeId, led, GrpcFailure.unwrap(error)))
+                    .thenApply(reply -> learn(nodeId, led, reply))));
     return CutParticipant.merged(replies);
   }
 

@@ -84,11 +84,10 @@ final class PeriodicCuts {
     if (begun != null) {
       rounds
           .pause(groupIds, 0, begun.holdId())
-          .whenComplete(
-              (done, error) -> {
-                begun.drained().complete(true);
-                wake.run();
-              });
+          .whenComplete((done, error) -> {
+            begun.drained().complete(true);
+            wake.run();
+          });
     }
     return begun != null && rounds.times().isQuick()
         ? Optional.empty()
@@ -143,12 +142,11 @@ final class PeriodicCuts {
     return CompletableFuture.completedStage(plan)
         .thenCompose(begun -> observe(groupIds, plan))
         .thenApply(observed -> Map.entry(wallClockMs.getAsLong(), observed))
-        .whenComplete(
-            (observed, error) -> {
-              if (observed(plan, observed == null ? Map.of() : revisions(observed.getValue()))) {
-                wake.run();
-              }
-            })
+        .whenComplete((observed, error) -> {
+          if (observed(plan, observed == null ? Map.of() : revisions(observed.getValue()))) {
+            wake.run();
+          }
+        })
         .thenCompose(observed -> confirm(plan, observed.getKey(), observed.getValue()))
         .whenComplete((cut, error) -> ended(plan, cut));
   }
@@ -191,11 +189,10 @@ final class PeriodicCuts {
             .putAllPreviousRevisions(plan.previous());
     return rounds
         .confirm(observed, request)
-        .thenApply(
-            result -> {
-              boolean isRefuted = result.getChangedCount() > 0 || result.getLeadersCount() > 0;
-              return new PeriodicCut(atMs, result, mayExclude, plan.isShortcut() && isRefuted);
-            });
+        .thenApply(result -> {
+          boolean isRefuted = result.getChangedCount() > 0 || result.getLeadersCount() > 0;
+          return new PeriodicCut(atMs, result, mayExclude, plan.isShortcut() && isRefuted);
+        });
   }
 
   private synchronized void ended(Plan plan, @Nullable PeriodicCut cut) {

@@ -20,29 +20,25 @@ final class StuckCommits {
   synchronized void mark(String groupId, OpenTransactions open, Map<Integer, TxnRecord> oldest) {
     marks
         .entrySet()
-        .removeIf(
-            mark ->
-                mark.getValue().groupId().equals(groupId)
-                    && open.committing(mark.getKey()).findAny().isEmpty());
-    oldest.forEach(
-        (tenantId, record) ->
-            marks.merge(
-                tenantId,
-                new Mark(groupId, record.getId(), System.nanoTime()),
-                (known, next) -> known.recordId() == next.recordId() ? known : next));
+        .removeIf(mark ->
+            mark.getValue().groupId().equals(groupId)
+                && open.committing(mark.getKey()).findAny().isEmpty());
+    oldest.forEach((tenantId, record) ->
+        marks.merge(
+            tenantId,
+            new Mark(groupId, record.getId(), System.nanoTime()),
+            (known, next) -> known.recordId() == next.recordId() ? known : next));
   }
 
   /** The tenants whose oldest record is marked, with the milliseconds since then. */
   synchronized Map<Integer, Long> among(Map<Integer, TxnRecord> oldest) {
     Map<Integer, Long> stuckMs = new HashMap<>();
-    oldest.forEach(
-        (tenantId, record) -> {
-          Mark mark = marks.get(tenantId);
-          if (mark != null && mark.recordId() == record.getId()) {
-            stuckMs.put(
-                tenantId, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - mark.sinceNanos()));
-          }
-        });
+    oldest.forEach((tenantId, record) -> {
+      Mark mark = marks.get(tenantId);
+      if (mark != null && mark.recordId() == record.getId()) {
+        stuckMs.put(tenantId, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - mark.sinceNanos()));
+      }
+    });
     return stuckMs;
   }
 }

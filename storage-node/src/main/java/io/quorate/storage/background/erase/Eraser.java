@@ -140,18 +140,17 @@ public final class Eraser implements AutoCloseable {
     return ledger.all().entrySet().stream()
         .filter(group -> group.getValue().ageMs() > times.deadlineMs())
         .max(Comparator.comparingLong(group -> group.getValue().ageMs()))
-        .map(
-            group ->
-                Findings.warning(
-                    "erasure_overdue",
-                    "Purged data of %s may still be in this node's files after %s seconds: %s."
-                        .formatted(
-                            group.getKey().equals(ErasureLedger.FORMER_REPLICAS)
-                                ? "a former replica"
-                                : "group " + group.getKey(),
-                            group.getValue().ageMs() / 1_000,
-                            obstacle(group.getKey(), group.getValue())),
-                    "Remove that cause. The node then continues the erasure by itself."));
+        .map(group ->
+            Findings.warning(
+                "erasure_overdue",
+                "Purged data of %s may still be in this node's files after %s seconds: %s."
+                    .formatted(
+                        group.getKey().equals(ErasureLedger.FORMER_REPLICAS)
+                            ? "a former replica"
+                            : "group " + group.getKey(),
+                        group.getValue().ageMs() / 1_000,
+                        obstacle(group.getKey(), group.getValue())),
+                "Remove that cause. The node then continues the erasure by itself."));
   }
 
   private String obstacle(String groupId, ErasureProgress progress) {

@@ -64,14 +64,13 @@ final class PassTurns {
     // Of two replicas that claim a turn at once, at least one sees the other's claim.
     held.addAll(wanted.keySet());
     poll(wanted);
-    wanted.forEach(
-        (groupId, order) -> {
-          if (mustWait(groupId, order)) {
-            held.remove(groupId);
-          } else {
-            begin(groupId, order);
-          }
-        });
+    wanted.forEach((groupId, order) -> {
+      if (mustWait(groupId, order)) {
+        held.remove(groupId);
+      } else {
+        begin(groupId, order);
+      }
+    });
   }
 
   private List<String> order(RaftReplica replica) {
@@ -100,13 +99,12 @@ final class PassTurns {
     List<String> earlier = order.subList(0, order.indexOf(host.nodeId()));
     return order.stream()
         .filter(nodeId -> !nodeId.equals(host.nodeId()))
-        .filter(
-            nodeId -> {
-              ReplicaErasure other = peers.replica(nodeId, groupId);
-              // It may not have seen the round yet, so it does not say whether it waits.
-              boolean isWaiting = other.getIsReady() && other.getErasedRound() < round;
-              return other.getHasTurn() || (isWaiting && earlier.contains(nodeId));
-            })
+        .filter(nodeId -> {
+          ReplicaErasure other = peers.replica(nodeId, groupId);
+          // It may not have seen the round yet, so it does not say whether it waits.
+          boolean isWaiting = other.getIsReady() && other.getErasedRound() < round;
+          return other.getHasTurn() || (isWaiting && earlier.contains(nodeId));
+        })
         .findFirst();
   }
 
@@ -125,10 +123,8 @@ final class PassTurns {
   private void begin(String groupId, List<String> order) {
     waits.remove(groupId);
     firstInTheWay(groupId, order)
-        .ifPresent(
-            other ->
-                LOG.warn(
-                    "erasing out of turn for the deadline group={} beside={}", groupId, other));
+        .ifPresent(other ->
+            LOG.warn("erasing out of turn for the deadline group={} beside={}", groupId, other));
     // A stalled pass takes and gives up its turn at each attempt.
     if (!stalled.contains(groupId)) {
       LOG.info("erasing purged data group={}", groupId);
@@ -171,20 +167,19 @@ final class PassTurns {
   /** What other nodes poll; for any thread. */
   ErasureReport report(Stream<Group> serving) {
     ErasureReport.Builder report = ErasureReport.newBuilder();
-    serving.forEach(
-        group -> {
-          String groupId = group.groupId();
-          RaftReplica replica = group.replica();
-          // One that is cut off or far behind may not learn of the round for a long time.
-          boolean isCurrent = replica.leaderId() != null && !replica.isCatchingUp();
-          report.putReplicas(
-              groupId,
-              ReplicaErasure.newBuilder()
-                  .setHasTurn(isHeld(groupId))
-                  .setIsReady(isCurrent && !stalled.contains(groupId))
-                  .setErasedRound(ledger.of(groupId).erasedRound())
-                  .build());
-        });
+    serving.forEach(group -> {
+      String groupId = group.groupId();
+      RaftReplica replica = group.replica();
+      // One that is cut off or far behind may not learn of the round for a long time.
+      boolean isCurrent = replica.leaderId() != null && !replica.isCatchingUp();
+      report.putReplicas(
+          groupId,
+          ReplicaErasure.newBuilder()
+              .setHasTurn(isHeld(groupId))
+              .setIsReady(isCurrent && !stalled.contains(groupId))
+              .setErasedRound(ledger.of(groupId).erasedRound())
+              .build());
+    });
     return report.build();
   }
 }

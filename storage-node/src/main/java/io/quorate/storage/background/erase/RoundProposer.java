@@ -77,17 +77,13 @@ final class RoundProposer {
   private void propose(Group group, Command.Erase.Step step) {
     if (proposing.add(group.groupId())) {
       complete(group, step)
-          .whenComplete(
-              (result, error) -> {
-                proposing.remove(group.groupId());
-                if (error != null) {
-                  LOG.debug(
-                      "erasure step failed, retrying group={} step={}",
-                      group.groupId(),
-                      step,
-                      error);
-                }
-              });
+          .whenComplete((result, error) -> {
+            proposing.remove(group.groupId());
+            if (error != null) {
+              LOG.debug(
+                  "erasure step failed, retrying group={} step={}", group.groupId(), step, error);
+            }
+          });
     }
   }
 
@@ -98,11 +94,10 @@ final class RoundProposer {
   static CompletionStage<Void> complete(Group group, Command.Erase.Step step) {
     return group
         .propose(new Command.Erase(step))
-        .thenCompose(
-            applied ->
-                step == Command.Erase.Step.BEGIN && isWaitingToBegin(group)
-                    ? complete(group, step)
-                    : CompletableFuture.completedStage(null));
+        .thenCompose(applied ->
+            step == Command.Erase.Step.BEGIN && isWaitingToBegin(group)
+                ? complete(group, step)
+                : CompletableFuture.completedStage(null));
   }
 
   private static boolean isWaitingToBegin(Group group) {

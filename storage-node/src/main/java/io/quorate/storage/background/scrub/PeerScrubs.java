@@ -38,11 +38,10 @@ public record PeerScrubs(String selfId, PeerCalls calls, CatalogFeed feed) {
     var unused =
         calls
             .call(nodeId, Methods.NODE_SCRUB, request.build(), TIMEOUT_MS)
-            .whenComplete(
-                (status, error) -> {
-                  if (error != null) {
-                    LOG.warn("scrub request failed node={} error={}", nodeId, error.getMessage());
-                  }
-                });
+            .whenComplete((status, error) -> {
+              if (error != null) {
+                LOG.warn("scrub request failed node={} error={}", nodeId, error.getMessage());
+              }
+            });
   }
 }

@@ -56,10 +56,9 @@ record SnapshotScrub(Group group, PeerScrubs peers) {
   /** A conflict is no failure: another snapshot was being written. */
   private static boolean hasFailed(CompletableFuture<Void> snapshot) {
     return snapshot
-        .handle(
-            (done, error) ->
-                error != null
-                    && !(error instanceof QuorateException e && e.code() == ErrorCode.CONFLICT))
+        .handle((done, error) ->
+            error != null
+                && !(error instanceof QuorateException e && e.code() == ErrorCode.CONFLICT))
         .getNow(false);
   }
 

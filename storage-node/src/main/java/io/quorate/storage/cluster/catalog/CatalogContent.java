@@ -84,19 +84,18 @@ public record CatalogContent(
   private <T> List<String> update(
       CatalogList<T> list, Map<String, Optional<CatalogRecord>> changes, CatalogView.Builder view) {
     List<String> sorted = new ArrayList<>(names.getOrDefault(list.prefix(), List.of()));
-    changes.forEach(
-        (name, record) -> {
-          int found = Collections.binarySearch(sorted, name);
-          int index = found < 0 ? -found - 1 : found;
-          if (found >= 0) {
-            sorted.remove(index);
-            list.remove().accept(view, index);
-          }
-          if (record.isPresent()) {
-            sorted.add(index, name);
-            list.insert().at(view, index, record.get().parse(list.parser()));
-          }
-        });
+    changes.forEach((name, record) -> {
+      int found = Collections.binarySearch(sorted, name);
+      int index = found < 0 ? -found - 1 : found;
+      if (found >= 0) {
+        sorted.remove(index);
+        list.remove().accept(view, index);
+      }
+      if (record.isPresent()) {
+        sorted.add(index, name);
+        list.insert().at(view, index, record.get().parse(list.parser()));
+      }
+    });
     return sorted;
   }
 

@@ -42,13 +42,12 @@ public final class NodeRecordPlan {
       configured.stream()
           .filter(self -> self.getNodeId().equals(node.getNodeId()))
           .filter(self -> self.getIncarnation().equals(next.getIncarnation()))
-          .forEach(
-              self ->
-                  next.setAddress(self.getAddress())
-                      .setMetricsAddress(self.getMetricsAddress())
-                      .setZone(self.getZone())
-                      .clearLost()
-                      .setFormatLevel(self.getFormatLevel()));
+          .forEach(self ->
+              next.setAddress(self.getAddress())
+                  .setMetricsAddress(self.getMetricsAddress())
+                  .setZone(self.getZone())
+                  .clearLost()
+                  .setFormatLevel(self.getFormatLevel()));
       if (!next.build().equals(node)) {
         String key = CatalogKeys.node(node.getNodeId());
         byte[] name = CatalogKeys.bytes(key);

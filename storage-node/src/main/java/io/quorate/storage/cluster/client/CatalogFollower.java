@@ -80,11 +80,10 @@ public final class CatalogFollower {
   }
 
   public void start() {
-    context.runOnContext(
-        ignored -> {
-          AlignedTimer.setPeriodic(vertx, IDLE_CHECK_MS, id -> wakeIfNeeded());
-          wake();
-        });
+    context.runOnContext(ignored -> {
+      AlignedTimer.setPeriodic(vertx, IDLE_CHECK_MS, id -> wakeIfNeeded());
+      wake();
+    });
   }
 
   /** Begins to watch if that has become necessary. For any thread. */
@@ -102,12 +101,11 @@ public final class CatalogFollower {
   }
 
   public void stop() {
-    context.runOnContext(
-        ignored -> {
-          closed = true;
-          end();
-          client.close().onFailure(error -> LOG.debug("the catalog's client", error));
-        });
+    context.runOnContext(ignored -> {
+      closed = true;
+      end();
+      client.close().onFailure(error -> LOG.debug("the catalog's client", error));
+    });
   }
 
   private void check() {

@@ -40,11 +40,10 @@ public record DiscoveredNodes(
   Stream<HostPort> advertised(String clusterId, Predicate<NodeStatus> which) {
     return nodes()
         .filter(which)
-        .filter(
-            node ->
-                clusterId.isEmpty()
-                    || node.getClusterId().isEmpty()
-                    || node.getClusterId().equals(clusterId))
+        .filter(node ->
+            clusterId.isEmpty()
+                || node.getClusterId().isEmpty()
+                || node.getClusterId().equals(clusterId))
         .map(NodeStatus::getAddress)
         .filter(address -> !address.isEmpty())
         .distinct()

@@ -56,9 +56,8 @@ public final class LeaderCalls<Q, R> {
                 .thenCompose(local)
                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
             : peers.call(target, method, request, timeoutMs);
-    return reply.whenComplete(
-        (response, failure) ->
-            leaders.ended(groupId, target, failure, address -> nodeAt(address, view)));
+    return reply.whenComplete((response, failure) ->
+        leaders.ended(groupId, target, failure, address -> nodeAt(address, view)));
   }
 
   private static String nodeAt(String address, CatalogView view) {

@@ -89,11 +89,10 @@ public final class LeaderSearch {
   private void addMembersKnownTo(HostPort node) throws InterruptedException {
     try {
       CatalogView view =
-          await(
-              () ->
-                  client
-                      .open(node.socketAddress(), Methods.CATALOG_WATCH)
-                      .compose(LeaderSearch::firstView));
+          await(() ->
+              client
+                  .open(node.socketAddress(), Methods.CATALOG_WATCH)
+                  .compose(LeaderSearch::firstView));
       List<String> members =
           Memberships.group(view, CatalogKeys.GROUP).stream()
               .flatMap(group -> group.getReplicasList().stream())
@@ -132,11 +131,10 @@ public final class LeaderSearch {
   /** Runs a call on the event loop. The call must have a timeout. */
   private <R> R await(Supplier<Future<R>> call) throws InterruptedException, ExecutionException {
     CompletableFuture<R> result = new CompletableFuture<>();
-    context.runOnContext(
-        ignored ->
-            Future.succeededFuture()
-                .compose(now -> call.get())
-                .onComplete(result::complete, result::completeExceptionally));
+    context.runOnContext(ignored ->
+        Future.succeededFuture()
+            .compose(now -> call.get())
+            .onComplete(result::complete, result::completeExceptionally));
     return result.get();
   }
 }

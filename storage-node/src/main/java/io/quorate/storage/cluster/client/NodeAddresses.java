@@ -122,9 +122,8 @@ public record NodeAddresses(
     feed.current().ifPresent(view -> view.getNodesList().forEach(n -> nodeIds.add(n.getNodeId())));
     nodeIds.remove(config.node().id());
     Stream<SocketAddress> members =
-        discovered(
-                node ->
-                    !node.getClusterId().isEmpty() && !node.getNodeId().equals(config.node().id()))
+        discovered(node ->
+                !node.getClusterId().isEmpty() && !node.getNodeId().equals(config.node().id()))
             .map(HostPort::socketAddress);
     List<SocketAddress> known =
         Stream.concat(nodeIds.stream().flatMap(nodeId -> of(nodeId).stream()), members)

@@ -64,21 +64,20 @@ public final class NodeDiscovery {
   /** Begins a round, unless one is in flight. */
   public void tick() {
     boolean needed = isNeeded.getAsBoolean();
-    context.runOnContext(
-        ignored -> {
-          remainingTicks = needed ? LINGER_TICKS : Math.max(0, remainingTicks - 1);
-          if (remainingTicks == 0) {
-            // Other nodes may get these addresses later.
-            current = DiscoveredNodes.NONE;
-          } else if (round.isComplete()) {
-            round =
-                discovery
-                    .lookUp()
-                    .compose(this::probe)
-                    .onComplete(
-                        this::publish, error -> LOG.error("a round of discovery failed", error));
-          }
-        });
+    context.runOnContext(ignored -> {
+      remainingTicks = needed ? LINGER_TICKS : Math.max(0, remainingTicks - 1);
+      if (remainingTicks == 0) {
+        // Other nodes may get these addresses later.
+        current = DiscoveredNodes.NONE;
+      } else if (round.isComplete()) {
+        round =
+            discovery
+                .lookUp()
+                .compose(this::probe)
+                .onComplete(
+                    this::publish, error -> LOG.error("a round of discovery failed", error));
+      }
+    });
   }
 
   private void publish(DiscoveredNodes found) {
@@ -99,10 +98,9 @@ public final class NodeDiscovery {
     Map<HostPort, Integer> next = new LinkedHashMap<>();
     answers.forEach(answer -> answer.addresses().forEach(address -> next.put(address, 0)));
     current.probed().stream()
-        .filter(
-            one ->
-                one.mayBeOf(clusterName)
-                    || (one.status().isEmpty() && unlistedRounds(one) < SILENT_ROUNDS))
+        .filter(one ->
+            one.mayBeOf(clusterName)
+                || (one.status().isEmpty() && unlistedRounds(one) < SILENT_ROUNDS))
         .limit(SourceAnswer.MAX_ADDRESSES)
         .forEach(one -> next.putIfAbsent(one.address(), unlistedRounds(one) + 1));
     unlistedRounds = next;

@@ -49,25 +49,23 @@ public final class PeerCalls {
   public <Q, R> CompletionStage<R> call(
       String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
     CompletableFuture<R> result = new CompletableFuture<>();
-    context.runOnContext(
-        ignored ->
-            send(nodeId, method, request, timeoutMs)
-                .onComplete(result::complete, result::completeExceptionally));
+    context.runOnContext(ignored ->
+        send(nodeId, method, request, timeoutMs)
+            .onComplete(result::complete, result::completeExceptionally));
     // The JDK's timer also ends calls that are pending when the event loop stops.
     return result
         .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
-        .exceptionally(
-            error -> {
-              if (error instanceof QuorateException returned) {
-                throw returned;
-              }
-              String why =
-                  error instanceof TimeoutException
-                      ? "no response within " + timeoutMs + " ms"
-                      : Objects.toString(error.getMessage(), error.toString());
-              throw ErrorCode.NODE_UNREACHABLE.error(
-                  "node " + nodeId + " is unreachable from " + client.caller() + ": " + why, error);
-            });
+        .exceptionally(error -> {
+          if (error instanceof QuorateException returned) {
+            throw returned;
+          }
+          String why =
+              error instanceof TimeoutException
+                  ? "no response within " + timeoutMs + " ms"
+                  : Objects.toString(error.getMessage(), error.toString());
+          throw ErrorCode.NODE_UNREACHABLE.error(
+              "node " + nodeId + " is unreachable from " + client.caller() + ": " + why, error);
+        });
   }
 
   private <Q, R> Future<R> send(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
@@ -80,11 +78,10 @@ public final class PeerCalls {
         client.open(candidates.get(Math.floorMod(failed, candidates.size())), method);
     return opening
         .timeout(timeoutMs, TimeUnit.MILLISECONDS)
-        .onFailure(
-            error -> {
-              failures.put(nodeId, failed + 1);
-              opening.onSuccess(GrpcClientRequest::cancel);
-            })
+        .onFailure(error -> {
+          failures.put(nodeId, failed + 1);
+          opening.onSuccess(GrpcClientRequest::cancel);
+        })
         .compose(call -> PeerClient.send(call, request, timeoutMs));
   }
 }

@@ -70,16 +70,15 @@ public final class PeerClient {
   /** Opens a call; fails after a few seconds if the node does not respond. */
   <Q, R> Future<GrpcClientRequest<Q, R>> open(SocketAddress node, Method<Q, R> method) {
     return GrpcRequests.inTime(client.request(node, method.client()))
-        .andThen(
-            opened -> {
-              if (opened.succeeded()) {
-                opened
-                    .result()
-                    .headers()
-                    .set(ClusterKey.HEADER, secret)
-                    .set(ClusterIds.HEADER, ClusterIds.stated(clusterId.get()));
-              }
-            });
+        .andThen(opened -> {
+          if (opened.succeeded()) {
+            opened
+                .result()
+                .headers()
+                .set(ClusterKey.HEADER, secret)
+                .set(ClusterIds.HEADER, ClusterIds.stated(clusterId.get()));
+          }
+        });
   }
 
   /** Makes one unary call, which fails with a {@link QuorateException} if the node rejects it. */
@@ -102,12 +101,11 @@ public final class PeerClient {
     return call.send(request)
         .compose(response -> response.last().recover(error -> failure(response, error)))
         .timeout(2 * deadlineMs, TimeUnit.MILLISECONDS)
-        .onFailure(
-            error -> {
-              if (!(error instanceof QuorateException)) {
-                call.cancel();
-              }
-            });
+        .onFailure(error -> {
+          if (!(error instanceof QuorateException)) {
+            call.cancel();
+          }
+        });
   }
 
   Future<Void> close() {

@@ -115,11 +115,10 @@ record FoundingRule(NodeIdentity self, List<String> metaMembers, Set<String> exc
     return peer.getClusterId().isEmpty()
         && peer.getRecordedIncarnationsCount() == 0
         && peer.getReplicasList().stream()
-            .allMatch(
-                replica ->
-                    replica.getLogLastIndex() == 0
-                        && !Set.of(GroupMembers.STARTING, GroupMembers.FAILED)
-                            .contains(replica.getRole()));
+            .allMatch(replica ->
+                replica.getLogLastIndex() == 0
+                    && !Set.of(GroupMembers.STARTING, GroupMembers.FAILED)
+                        .contains(replica.getRole()));
   }
 
   static String member(NodeStatus peer) {

@@ -52,15 +52,14 @@ public record NodeFindings(
     CatalogAge age = feed.age();
     return feed.current()
         .filter(age::needsFinding)
-        .map(
-            view ->
-                Findings.warning(
-                    "catalog_stale",
-                    "No quorum of meta has confirmed this node's catalog recently, so it "
-                        + (age.isExpired(view)
-                            ? "rejects direct clients."
-                            : "may serve direct clients whose access was revoked."),
-                    "Check that meta has a quorum, and that this node reaches its members."));
+        .map(view ->
+            Findings.warning(
+                "catalog_stale",
+                "No quorum of meta has confirmed this node's catalog recently, so it "
+                    + (age.isExpired(view)
+                        ? "rejects direct clients."
+                        : "may serve direct clients whose access was revoked."),
+                "Check that meta has a quorum, and that this node reaches its members."));
   }
 
   private static void checkCertificate(LiveCredentials.State state, List<Finding> findings) {
@@ -89,15 +88,14 @@ public record NodeFindings(
     NodeIdentity self = identity.get();
     return feed.current()
         .filter(self::isReplacedIn)
-        .map(
-            view ->
-                Findings.error(
-                    "data_directory_replaced",
-                    self.nodeId() + " has another data directory than the one the cluster knows.",
-                    "The other nodes reject it, since it may have lost what it acknowledged. Bring the old directory back. If that is lost, "
-                        + (FormatLevel.OPERATIONS.isActiveIn(view)
-                            ? "copy its replicas again: quorate cluster rejoin " + self.nodeId()
-                            : "replace the node by another one: quorate cluster replace %s NEW"
-                                .formatted(self.nodeId()))));
+        .map(view ->
+            Findings.error(
+                "data_directory_replaced",
+                self.nodeId() + " has another data directory than the one the cluster knows.",
+                "The other nodes reject it, since it may have lost what it acknowledged. Bring the old directory back. If that is lost, "
+                    + (FormatLevel.OPERATIONS.isActiveIn(view)
+                        ? "copy its replicas again: quorate cluster rejoin " + self.nodeId()
+                        : "replace the node by another one: quorate cluster replace %s NEW"
+                            .formatted(self.nodeId()))));
   }
 }

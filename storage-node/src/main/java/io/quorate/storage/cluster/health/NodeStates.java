@@ -241,11 +241,10 @@ public final class NodeStates {
     return view.getGroupsList().stream()
         // A group that was created later has no floor.
         .filter(group -> group.getRevisionFloor() > 0)
-        .allMatch(
-            group ->
-                led(group.getGroupId())
-                    .filter(led -> led.group().getRevision() >= revision)
-                    .isPresent());
+        .allMatch(group ->
+            led(group.getGroupId())
+                .filter(led -> led.group().getRevision() >= revision)
+                .isPresent());
   }
 
   private Optional<Led> led(String groupId) {

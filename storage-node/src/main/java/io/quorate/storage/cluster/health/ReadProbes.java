@@ -97,14 +97,13 @@ public final class ReadProbes {
   public Optional<Finding> finding(String groupId) {
     return Optional.ofNullable(unservedSince.get(groupId))
         .filter(since -> nanoTime.getAsLong() - since >= TimeUnit.SECONDS.toNanos(STALLED_SECONDS))
-        .map(
-            since ->
-                Findings.error(
-                    "not_serving",
-                    "The leader of %s has completed no read for more than %s seconds."
-                        .formatted(groupId, STALLED_SECONDS),
-                    "A leader serves when it has applied its log and a majority replies. Look at"
-                        + " its CPU, disk and network. If this stays, restart its node: another voter"
-                        + " then takes over."));
+        .map(since ->
+            Findings.error(
+                "not_serving",
+                "The leader of %s has completed no read for more than %s seconds."
+                    .formatted(groupId, STALLED_SECONDS),
+                "A leader serves when it has applied its log and a majority replies. Look at"
+                    + " its CPU, disk and network. If this stays, restart its node: another voter"
+                    + " then takes over."));
   }
 }

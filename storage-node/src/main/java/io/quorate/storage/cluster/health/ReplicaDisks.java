@@ -225,17 +225,15 @@ public final class ReplicaDisks {
           nodeId,
           nodes
               .status(nodeId, request.setKnown(last.status()).build(), LONG_POLL_TIMEOUT_MS)
-              .whenComplete(
-                  (status, error) -> {
-                    if (error != null) {
-                      // The node may have been silent for as long as it takes to notice a dead
-                      // connection.
-                      reports.computeIfPresent(
-                          nodeId,
-                          (id, old) -> old.confirmed(ticks - RECENT_TICKS, old.ownFreeBytes()));
-                    }
-                    replied(nodeId, status, error);
-                  })
+              .whenComplete((status, error) -> {
+                if (error != null) {
+                  // The node may have been silent for as long as it takes to notice a dead
+                  // connection.
+                  reports.computeIfPresent(
+                      nodeId, (id, old) -> old.confirmed(ticks - RECENT_TICKS, old.ownFreeBytes()));
+                }
+                replied(nodeId, status, error);
+              })
               .toCompletableFuture());
     }
   }

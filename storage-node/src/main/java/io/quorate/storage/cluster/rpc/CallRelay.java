@@ -84,11 +84,10 @@ final class CallRelay implements Handler<HttpServerRequest> {
     calls++;
     request
         .response()
-        .closeHandler(
-            closed -> {
-              calls--;
-              call.cancel();
-            });
+        .closeHandler(closed -> {
+          calls--;
+          call.cancel();
+        });
     opening.onComplete(
         call::send,
         failure -> {

@@ -75,14 +75,13 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
         onDeadline,
         (call, request) ->
             work.apply(request)
-                .whenComplete(
-                    (response, error) -> {
-                      if (error == null) {
-                        call.reply(response);
-                      } else {
-                        call.fail(GrpcFailure.unwrap(error));
-                      }
-                    }));
+                .whenComplete((response, error) -> {
+                  if (error == null) {
+                    call.reply(response);
+                  } else {
+                    call.fail(GrpcFailure.unwrap(error));
+                  }
+                }));
   }
 
   /** Accepts a call whose headers were checked, and whose request message was not read yet. */

@@ -37,11 +37,10 @@ public record Leaders(CatalogView view, Groups groups) {
   public Group led(String groupId) {
     return groups
         .led(groupId)
-        .orElseThrow(
-            () ->
-                new NotLeaderException(
-                    "this node does not lead group " + groupId,
-                    groups.serving(groupId).map(this::leader).orElse("")));
+        .orElseThrow(() ->
+            new NotLeaderException(
+                "this node does not lead group " + groupId,
+                groups.serving(groupId).map(this::leader).orElse("")));
   }
 
   /** Returns the single result of a reply; throws a {@link GrpcFailure} for a failed reply. */

@@ -164,11 +164,9 @@ public final class FutureTimes {
       long beginMs = time.latestMs() + names.indexOf(name);
       catalog
           .get(name, SigningKeyRecord.parser())
-          .ifPresent(
-              key ->
-                  catalog.put(
-                      name,
-                      key.toBuilder().setCreatedAtMs(beginMs).setSignsFromMs(beginMs).build()));
+          .ifPresent(key ->
+              catalog.put(
+                  name, key.toBuilder().setCreatedAtMs(beginMs).setSignsFromMs(beginMs).build()));
     }
   }
 }

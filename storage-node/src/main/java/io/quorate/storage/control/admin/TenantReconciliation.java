@@ -207,12 +207,11 @@ final class TenantReconciliation {
     Map<String, UserRecord> existing = byName(current.getUsersList());
     Set<String> enabled = Set.copyOf(wanted.getEnabledUsersList());
     wanted.getUsersList().stream()
-        .map(
-            user ->
-                existing.getOrDefault(user.getUsername(), user).getDisabled()
-                        && !enabled.contains(user.getUsername())
-                    ? user.toBuilder().setDisabled(true).build()
-                    : user)
+        .map(user ->
+            existing.getOrDefault(user.getUsername(), user).getDisabled()
+                    && !enabled.contains(user.getUsername())
+                ? user.toBuilder().setDisabled(true).build()
+                : user)
         .sorted(Comparator.comparing(user -> !UserChanges.managesUsers(user)))
         .forEach(user -> putUser(user, existing.get(user.getUsername())));
   }
@@ -296,10 +295,9 @@ final class TenantReconciliation {
   private boolean isManagedByCaller(TenantState state) {
     return catalog.actor().getTenant().equals(name)
         && state.getUsersList().stream()
-            .anyMatch(
-                user ->
-                    user.getUsername().equals(catalog.actor().getSubject())
-                        && UserChanges.managesUsers(user));
+            .anyMatch(user ->
+                user.getUsername().equals(catalog.actor().getSubject())
+                    && UserChanges.managesUsers(user));
   }
 
   private static List<String> admins(TenantState state) {

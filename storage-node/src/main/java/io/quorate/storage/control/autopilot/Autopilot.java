@@ -125,29 +125,22 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   /** Gives up a relocation that can't end, because its group could never be changed again. */
   private Optional<Verdict> cancellation(JobRecord job, ReplicaLayout layout) {
     return layout.groups.stream()
-        .filter(
-            group ->
-                job.getCancelledAtMs() == 0
-                    && group.record().getChange().getJobId() == job.getJobId())
-        .flatMap(
-            group ->
-                group.hosts().stream()
-                    .filter(
-                        host -> Memberships.added(group.record().getChange()).contains(host.id()))
-                    .filter(
-                        host ->
-                            group.observed().getStalledMs() >= STALLED_MS
-                                || host.downMs(group) > GIVE_UP_MS
-                                || host.observed.getSilentMs()
-                                    > Math.min(GIVE_UP_MS, replaceAfterMs)))
+        .filter(group ->
+            job.getCancelledAtMs() == 0 && group.record().getChange().getJobId() == job.getJobId())
+        .flatMap(group ->
+            group.hosts().stream()
+                .filter(host -> Memberships.added(group.record().getChange()).contains(host.id()))
+                .filter(host ->
+                    group.observed().getStalledMs() >= STALLED_MS
+                        || host.downMs(group) > GIVE_UP_MS
+                        || host.observed.getSilentMs() > Math.min(GIVE_UP_MS, replaceAfterMs)))
         .findFirst()
-        .map(
-            target ->
-                Verdict.of(
-                    CatalogChange.newBuilder()
-                        .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())),
-                    "job %s makes no progress with a replica on %s"
-                        .formatted(job.getJobId(), target.id())));
+        .map(target ->
+            Verdict.of(
+                CatalogChange.newBuilder()
+                    .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())),
+                "job %s makes no progress with a replica on %s"
+                    .formatted(job.getJobId(), target.id())));
   }
 
   private Verdict balance(CatalogView view, ObservedCluster observed, ReplicaLayout layout) {
@@ -190,15 +183,12 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     if (verdict == null) {
       return Claims.of(view).holders(Use.MOVE, Use.GROUP_REMOVAL).stream()
           .findFirst()
-          .map(
-              job ->
-                  waiting(
-                      "job %s moves shards, and no other move would help now%s",
-                      job.getJobId(), obstacles(view, layout)))
-          .orElseGet(
-              () ->
-                  waiting(
-                      "no move would spread replicas or shards better%s", obstacles(view, layout)));
+          .map(job ->
+              waiting(
+                  "job %s moves shards, and no other move would help now%s",
+                  job.getJobId(), obstacles(view, layout)))
+          .orElseGet(() ->
+              waiting("no move would spread replicas or shards better%s", obstacles(view, layout)));
     }
     return observed.getShardsStableMs() >= balanceAfterMs
         ? verdict
@@ -224,11 +214,10 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     Stream<String> full =
         layout.groups.stream()
             .filter(group -> capacity.isExceededBy(group.observed()))
-            .map(
-                group ->
-                    group.id()
-                        + " has too much data or load, but "
-                        + ShardBalance.obstacle(group, view, capacity));
+            .map(group ->
+                group.id()
+                    + " has too much data or load, but "
+                    + ShardBalance.obstacle(group, view, capacity));
     return Stream.concat(full, Stream.concat(nodes, groups))
         .limit(MAX_NAMED)
         .map("; "::concat)
@@ -264,11 +253,10 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   static Verdict job(
       ChangeMembersRequest.Builder job, List<Relocation> relocations, String reason) {
     job.setAutopilotReason(reason);
-    relocations.forEach(
-        relocation ->
-            job.addPlannedFor(relocation.group().record())
-                .addSteps(relocation.members())
-                .setCopyBytes(job.getCopyBytes() + relocation.group().observed().getSizeBytes()));
+    relocations.forEach(relocation ->
+        job.addPlannedFor(relocation.group().record())
+            .addSteps(relocation.members())
+            .setCopyBytes(job.getCopyBytes() + relocation.group().observed().getSizeBytes()));
     return Verdict.of(CatalogChange.newBuilder().setChangeMembers(job), reason);
   }
 

@@ -68,10 +68,8 @@ public record LoadDemand(int overloadedNodes, long needlessMs) {
     return lasting(layout, autopilot).stream()
         .filter(PlacedGroup::isHealthy)
         .limit(Autopilot.MAX_NAMED)
-        .map(
-            group ->
-                "; %s stays overloaded, and %s"
-                    .formatted(group.id(), overload.remedy(group).advice()))
+        .map(group ->
+            "; %s stays overloaded, and %s".formatted(group.id(), overload.remedy(group).advice()))
         .collect(Collectors.joining());
   }
 

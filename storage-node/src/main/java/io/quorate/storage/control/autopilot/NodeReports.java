@@ -53,18 +53,16 @@ public final class NodeReports {
             .getGroupsOrDefault(CatalogKeys.GROUP, ObservedGroup.getDefaultInstance())
             .getWithoutQuorum();
     Map<String, Long> saved = round.catalog().getCluster().getAutopilotSettingsMap();
-    ownSettings.forEach(
-        (name, own) -> {
-          SortedSet<Long> values = new TreeSet<>(Set.of(own));
-          statuses.stream()
-              .map(status -> status.getSharedSettingsMap().get(name))
-              .filter(Objects::nonNull)
-              .forEach(value -> values.add(Long.parseLong(value)));
-          // Of each setting, the highest value makes the autopilot do the least.
-          observed.putAutopilotSettings(
-              name,
-              values.size() == 1 && hasQuorum ? own : saved.getOrDefault(name, values.last()));
-        });
+    ownSettings.forEach((name, own) -> {
+      SortedSet<Long> values = new TreeSet<>(Set.of(own));
+      statuses.stream()
+          .map(status -> status.getSharedSettingsMap().get(name))
+          .filter(Objects::nonNull)
+          .forEach(value -> values.add(Long.parseLong(value)));
+      // Of each setting, the highest value makes the autopilot do the least.
+      observed.putAutopilotSettings(
+          name, values.size() == 1 && hasQuorum ? own : saved.getOrDefault(name, values.last()));
+    });
     return observed.build();
   }
 

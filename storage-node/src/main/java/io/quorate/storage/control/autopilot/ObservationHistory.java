@@ -159,12 +159,11 @@ public final class ObservationHistory {
     }
     sample
         .serves()
-        .forEach(
-            (groupId, serves) -> {
-              if (!serves) {
-                next.putDownMs(groupId, outages.getReplicasOrThrow(groupId).getDownMs());
-              }
-            });
+        .forEach((groupId, serves) -> {
+          if (!serves) {
+            next.putDownMs(groupId, outages.getReplicasOrThrow(groupId).getDownMs());
+          }
+        });
     return next.build();
   }
 

@@ -49,27 +49,25 @@ record OutageRules(long replaceAfterMs) {
     long maxDownMs =
         returns && !isRestarting(next.build()) ? replaceAfterMs - steadyMs() : Long.MAX_VALUE;
     now.serves()
-        .forEach(
-            (groupId, serves) -> {
-              NodeOutages.Replica last = before.getReplicasMap().get(groupId);
-              if (last == null) {
-                if (!serves) {
-                  next.putReplicas(groupId, NodeOutages.Replica.getDefaultInstance());
-                }
-                return;
-              }
-              long servedMs = serves ? last.getServedMs() + now.elapsedMs() : 0;
-              long downMs =
-                  last.getDownMs() + (serves || last.getServedMs() > 0 ? 0 : now.elapsedMs());
-              if (servedMs < steadyMs()) {
-                next.putReplicas(
-                    groupId,
-                    NodeOutages.Replica.newBuilder()
-                        .setDownMs(Math.min(downMs, maxDownMs))
-                        .setServedMs(servedMs)
-                        .build());
-              }
-            });
+        .forEach((groupId, serves) -> {
+          NodeOutages.Replica last = before.getReplicasMap().get(groupId);
+          if (last == null) {
+            if (!serves) {
+              next.putReplicas(groupId, NodeOutages.Replica.getDefaultInstance());
+            }
+            return;
+          }
+          long servedMs = serves ? last.getServedMs() + now.elapsedMs() : 0;
+          long downMs = last.getDownMs() + (serves || last.getServedMs() > 0 ? 0 : now.elapsedMs());
+          if (servedMs < steadyMs()) {
+            next.putReplicas(
+                groupId,
+                NodeOutages.Replica.newBuilder()
+                    .setDownMs(Math.min(downMs, maxDownMs))
+                    .setServedMs(servedMs)
+                    .build());
+          }
+        });
     return next.build();
   }
 
@@ -86,17 +84,16 @@ record OutageRules(long replaceAfterMs) {
             .setSteadyMs(parts(exact.getSteadyMs()));
     exact
         .getReplicasMap()
-        .forEach(
-            (groupId, replica) -> {
-              if (parts(replica.getDownMs()) > 0) {
-                coarse.putReplicas(
-                    groupId,
-                    NodeOutages.Replica.newBuilder()
-                        .setDownMs(parts(replica.getDownMs()))
-                        .setServedMs(parts(replica.getServedMs()))
-                        .build());
-              }
-            });
+        .forEach((groupId, replica) -> {
+          if (parts(replica.getDownMs()) > 0) {
+            coarse.putReplicas(
+                groupId,
+                NodeOutages.Replica.newBuilder()
+                    .setDownMs(parts(replica.getDownMs()))
+                    .setServedMs(parts(replica.getServedMs()))
+                    .build());
+          }
+        });
     return coarse.build();
   }
 

@@ -84,12 +84,11 @@ final class Overload {
     return layout.hosts.values().stream()
         .filter(host -> host.isAvailable() && host.groups.isEmpty())
         .findFirst()
-        .map(
-            empty ->
-                new Remedy(
-                    false,
-                    "%s: move replicas to %s, which has none, or check the size of its disk"
-                        .formatted(reason, empty.id())))
+        .map(empty ->
+            new Remedy(
+                false,
+                "%s: move replicas to %s, which has none, or check the size of its disk"
+                    .formatted(reason, empty.id())))
         .orElseGet(() -> new Remedy(true, reason + ": add a node"));
   }
 
@@ -120,12 +119,11 @@ final class Overload {
   private List<Neighbour> neighbours(PlacedGroup group) {
     return group.hosts().stream()
         .filter(group::isVoter)
-        .flatMap(
-            host ->
-                host.groups.stream()
-                    .filter(other -> !other.id().equals(group.id()) && other.isVoter(host))
-                    .filter(other -> load(other) >= BUSY_GROUP * capacity())
-                    .map(other -> new Neighbour(other, host)))
+        .flatMap(host ->
+            host.groups.stream()
+                .filter(other -> !other.id().equals(group.id()) && other.isVoter(host))
+                .filter(other -> load(other) >= BUSY_GROUP * capacity())
+                .map(other -> new Neighbour(other, host)))
         .sorted(Comparator.comparingLong((Neighbour one) -> load(one.group())).reversed())
         .toList();
   }

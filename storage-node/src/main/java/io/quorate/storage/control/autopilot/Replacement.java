@@ -74,10 +74,9 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
     return layout.hosts.values().stream()
         .filter(host -> host.isUp && host.isDrained() && !host.id().equals(down.id()))
         .findFirst()
-        .map(
-            host ->
-                "%s was drained: use it again with quorate cluster maintenance %s --end, or add a node"
-                    .formatted(host.id(), host.id()))
+        .map(host ->
+            "%s was drained: use it again with quorate cluster maintenance %s --end, or add a node"
+                .formatted(host.id(), host.id()))
         .orElse("add a node, or free disk space");
   }
 
@@ -85,10 +84,9 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
   private Optional<Relocation> bestRelocation(PlacedGroup group, Host from) {
     return layout
         .bestRelocation(group, from, ReplicaBalance.LOW_DISK)
-        .filter(
-            relocation ->
-                !ReplicaLayout.isWithin(
-                    replaceAfterMs, relocation.to().record.getAvoidedAtMs(), nowMs));
+        .filter(relocation ->
+            !ReplicaLayout.isWithin(
+                replaceAfterMs, relocation.to().record.getAvoidedAtMs(), nowMs));
   }
 
   private Verdict job(Host host, List<PlacedGroup> due) {
@@ -97,14 +95,12 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
     List<Relocation> relocations = new ArrayList<>();
     repaired.map(List::of).orElse(due).stream()
         .sorted(Comparator.comparingLong(PlacedGroup::bytes).reversed())
-        .forEachOrdered(
-            group ->
-                bestRelocation(group, host)
-                    .ifPresent(
-                        relocation -> {
-                          relocation.to().take(group);
-                          relocations.add(relocation);
-                        }));
+        .forEachOrdered(group ->
+            bestRelocation(group, host)
+                .ifPresent(relocation -> {
+                  relocation.to().take(group);
+                  relocations.add(relocation);
+                }));
     // Large groups were placed first. Small ones, and above all meta, are repaired first.
     Collections.reverse(relocations);
     return Autopilot.job(

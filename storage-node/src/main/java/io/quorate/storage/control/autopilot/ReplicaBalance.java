@@ -38,36 +38,31 @@ record ReplicaBalance(ReplicaLayout layout) {
 
   private Optional<Proposal> forZones() {
     return relocatable()
-        .flatMap(
-            group ->
-                group.hosts().stream()
-                    .filter(from -> canLeave(group, from) && group.neighbours(from, from) > 0)
-                    .flatMap(from -> bestRelocation(group, from))
-                    .filter(relocation -> relocation.crowding() < 0)
-                    .max(Comparator.comparingLong(relocation -> relocation.from().bytes))
-                    .stream())
+        .flatMap(group ->
+            group.hosts().stream()
+                .filter(from -> canLeave(group, from) && group.neighbours(from, from) > 0)
+                .flatMap(from -> bestRelocation(group, from))
+                .filter(relocation -> relocation.crowding() < 0)
+                .max(Comparator.comparingLong(relocation -> relocation.from().bytes))
+                .stream())
         .findFirst()
-        .map(
-            relocation ->
-                new Proposal(
-                    relocation,
-                    "%s has several voters in zone %s"
-                        .formatted(relocation.group().id(), relocation.from().record.getZone())));
+        .map(relocation ->
+            new Proposal(
+                relocation,
+                "%s has several voters in zone %s"
+                    .formatted(relocation.group().id(), relocation.from().record.getZone())));
   }
 
   private Optional<Proposal> forDisk() {
     return relocatable()
-        .flatMap(
-            group ->
-                group.hosts().stream()
-                    .filter(from -> !from.hasFree(LOW_DISK, 0) && canLeave(group, from))
-                    .flatMap(from -> bestRelocation(group, from)))
+        .flatMap(group ->
+            group.hosts().stream()
+                .filter(from -> !from.hasFree(LOW_DISK, 0) && canLeave(group, from))
+                .flatMap(from -> bestRelocation(group, from)))
         .filter(relocation -> relocation.crowding() <= 0)
         .max(Comparator.comparingLong(relocation -> relocation.group().diskBytes()))
-        .map(
-            relocation ->
-                new Proposal(
-                    relocation, "the disk of " + relocation.from().id() + " is nearly full"));
+        .map(relocation ->
+            new Proposal(relocation, "the disk of " + relocation.from().id() + " is nearly full"));
   }
 
   private Stream<Relocation> bestRelocation(PlacedGroup group, Host from) {
@@ -142,12 +137,11 @@ record ReplicaBalance(ReplicaLayout layout) {
     return relocations.stream()
         .filter(relocation -> gain.applyAsDouble(relocation) >= best / 2)
         .min(
-            Comparator.<Relocation>comparingLong(
-                    relocation ->
-                        Math.abs(
-                            from.load
-                                - to.load
-                                - 2 * relocation.group().observed().getEntriesPerSecond()))
+            Comparator.<Relocation>comparingLong(relocation ->
+                    Math.abs(
+                        from.load
+                            - to.load
+                            - 2 * relocation.group().observed().getEntriesPerSecond()))
                 .thenComparing(Comparator.comparingDouble(gain).reversed()));
   }
 }

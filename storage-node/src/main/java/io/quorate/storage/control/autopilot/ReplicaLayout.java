@@ -242,11 +242,10 @@ final class ReplicaLayout {
       boolean agrees =
           seen.getMembersCount() == record.getReplicasCount()
               && seen.getMembersList().stream()
-                  .allMatch(
-                      member ->
-                          record.getReplicasList().contains(member.getNodeId())
-                              && member.getLearner()
-                                  == record.getLearnersList().contains(member.getNodeId()));
+                  .allMatch(member ->
+                      record.getReplicasList().contains(member.getNodeId())
+                          && member.getLearner()
+                              == record.getLearnersList().contains(member.getNodeId()));
       PlacedGroup group =
           new PlacedGroup(
               record,

@@ -152,25 +152,22 @@ final class ShardBalance {
 
   private Optional<Autopilot.Verdict> isolate(PlacedGroup source) {
     return pieces(source).stream()
-        .filter(
-            piece ->
-                piece.part() == 1
-                    && GroupCapacity.load(piece.share()) > capacity.operationsPerSecond()
-                    && shards(source) > piece.count()
-                    && source.record().getHotTenantId() != piece.tenant().getTenantId())
+        .filter(piece ->
+            piece.part() == 1
+                && GroupCapacity.load(piece.share()) > capacity.operationsPerSecond()
+                && shards(source) > piece.count()
+                && source.record().getHotTenantId() != piece.tenant().getTenantId())
         .max(Comparator.comparingLong(piece -> GroupCapacity.load(piece.share())))
-        .flatMap(
-            hot -> {
-              String reason =
-                  "tenant %s causes the work of %s operations a second in %s, which it shares"
-                      .formatted(
-                          hot.tenant().getName(), GroupCapacity.load(hot.share()), source.id());
-              return targets.stream()
-                  .filter(target -> shards(target) == 0 && mayTake(target, hot))
-                  .findFirst()
-                  .map(target -> move(hot, target, true, reason))
-                  .or(() -> addGroup(hot, reason));
-            });
+        .flatMap(hot -> {
+          String reason =
+              "tenant %s causes the work of %s operations a second in %s, which it shares"
+                  .formatted(hot.tenant().getName(), GroupCapacity.load(hot.share()), source.id());
+          return targets.stream()
+              .filter(target -> shards(target) == 0 && mayTake(target, hot))
+              .findFirst()
+              .map(target -> move(hot, target, true, reason))
+              .or(() -> addGroup(hot, reason));
+        });
   }
 
   private Optional<Autopilot.Verdict> spread(PlacedGroup source) {
@@ -190,14 +187,11 @@ final class ShardBalance {
   private Optional<Autopilot.Verdict> moveToLighter(
       List<Piece> pieces, PlacedGroup source, double maxWeight, String reason) {
     return targets.stream()
-        .flatMap(
-            target ->
-                best(
-                    pieces.stream().filter(piece -> mayTake(target, piece)), source, weight(target))
-                    .filter(
-                        piece -> shards(target) == 0 || weight(target) + weight(piece) <= maxWeight)
-                    .map(piece -> move(piece, target, false, reason))
-                    .stream())
+        .flatMap(target ->
+            best(pieces.stream().filter(piece -> mayTake(target, piece)), source, weight(target))
+                .filter(piece -> shards(target) == 0 || weight(target) + weight(piece) <= maxWeight)
+                .map(piece -> move(piece, target, false, reason))
+                .stream())
         .findFirst();
   }
 
@@ -206,10 +200,9 @@ final class ShardBalance {
     double weight = weight(source);
     return pieces
         .filter(piece -> piece.part() == 1 || maySplit(piece))
-        .filter(
-            piece ->
-                weight(piece) >= MIN_MOVED_WEIGHT * weight
-                    && targetWeight + weight(piece) <= MAX_TARGET_WEIGHT * weight)
+        .filter(piece ->
+            weight(piece) >= MIN_MOVED_WEIGHT * weight
+                && targetWeight + weight(piece) <= MAX_TARGET_WEIGHT * weight)
         .min(
             Comparator.comparingDouble(
                 piece -> Math.abs((weight - targetWeight) / 2 - weight(piece))));
@@ -237,14 +230,12 @@ final class ShardBalance {
     return group.observed().getTenantsList().stream()
         .filter(
             share -> isLarge(share, capacity) && staysTogether(share, group.observed(), capacity))
-        .flatMap(
-            share ->
-                view.getTenantsList().stream()
-                    .filter(tenant -> tenant.getTenantId() == share.getTenantId())
-                    .map(
-                        tenant ->
-                            "tenant %s is not split for load, because %s%% of its writes span shards"
-                                .formatted(tenant.getName(), share.getSpanningPercent())))
+        .flatMap(share ->
+            view.getTenantsList().stream()
+                .filter(tenant -> tenant.getTenantId() == share.getTenantId())
+                .map(tenant ->
+                    "tenant %s is not split for load, because %s%% of its writes span shards"
+                        .formatted(tenant.getName(), share.getSpanningPercent())))
         .findFirst()
         .orElse("none of its shards can move now");
   }
@@ -274,19 +265,18 @@ final class ShardBalance {
     tenants.routes(tenant.getTenantId()).stream()
         .filter(route -> route.getGroupId().equals(group.id()))
         .sorted(Comparator.comparingInt(ShardRangeRecord::getFirstShard))
-        .forEach(
-            route -> {
-              ShardRangeRecord first =
-                  !ranges.isEmpty() && ranges.getLast().getLastShard() + 1 == route.getFirstShard()
-                      ? ranges.removeLast()
-                      : route;
-              ranges.add(
-                  (first.getEpoch() > route.getEpoch() ? first : route)
-                      .toBuilder()
-                          .setFirstShard(first.getFirstShard())
-                          .setLastShard(route.getLastShard())
-                          .build());
-            });
+        .forEach(route -> {
+          ShardRangeRecord first =
+              !ranges.isEmpty() && ranges.getLast().getLastShard() + 1 == route.getFirstShard()
+                  ? ranges.removeLast()
+                  : route;
+          ranges.add(
+              (first.getEpoch() > route.getEpoch() ? first : route)
+                  .toBuilder()
+                      .setFirstShard(first.getFirstShard())
+                      .setLastShard(route.getLastShard())
+                      .build());
+        });
     return List.copyOf(ranges);
   }
 
@@ -344,12 +334,11 @@ final class ShardBalance {
     if (hosts.size() < count
         || layout.groups.size() - 1 >= Math.min(MAX_DATA_GROUPS, GROUPS_PER_NODE * hosts.size())
         || layout.groups.stream()
-            .anyMatch(
-                group ->
-                    shards(group) == 0
-                        && !group.movesShards()
-                        && !group.id().equals(CatalogKeys.GROUP)
-                        && !tenants.reservedGroups().contains(group.id()))) {
+            .anyMatch(group ->
+                shards(group) == 0
+                    && !group.movesShards()
+                    && !group.id().equals(CatalogKeys.GROUP)
+                    && !tenants.reservedGroups().contains(group.id()))) {
       return Optional.empty();
     }
     Map<String, Integer> replicas =

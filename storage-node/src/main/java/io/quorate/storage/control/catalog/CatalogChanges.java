@@ -56,11 +56,10 @@ final class CatalogChanges {
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     return last.getAndSet(ended)
         .thenCompose(done -> attempt(meta, request, 1))
-        .whenComplete(
-            (changed, error) -> {
-              pending.decrementAndGet();
-              ended.complete(true);
-            });
+        .whenComplete((changed, error) -> {
+          pending.decrementAndGet();
+          ended.complete(true);
+        });
   }
 
   /** Makes one attempt, from the applied state of a leader that is the only member. */
@@ -72,16 +71,15 @@ final class CatalogChanges {
   private CompletionStage<CatalogChanged> attempt(Group meta, CatalogChange request, int number) {
     return meta.readOwn(keys -> decide(meta, keys, request))
         .thenCompose(decision -> write(meta::propose, decision))
-        .thenCompose(
-            changed -> {
-              if (changed.isPresent()) {
-                return CompletableFuture.completedStage(changed.get());
-              } else if (number < MAX_ATTEMPTS) {
-                return attempt(meta, request, number + 1);
-              }
-              throw ErrorCode.CONFLICT.error(
-                  "the change conflicted with concurrent catalog changes several times; retry it");
-            });
+        .thenCompose(changed -> {
+          if (changed.isPresent()) {
+            return CompletableFuture.completedStage(changed.get());
+          } else if (number < MAX_ATTEMPTS) {
+            return attempt(meta, request, number + 1);
+          }
+          throw ErrorCode.CONFLICT.error(
+              "the change conflicted with concurrent catalog changes several times; retry it");
+        });
   }
 
   /** Commits a decision; returns empty if the catalog has changed since it was read. */
@@ -95,17 +93,16 @@ final class CatalogChanges {
     }
     return propose
         .apply(decision.transaction())
-        .thenApply(
-            result -> {
-              if (!(result instanceof CommandResult.Committed committed)) {
-                return Optional.empty();
-              }
-              if (decision.refusal().isPresent()) {
-                throw decision.refusal().get();
-              }
-              return Optional.of(
-                  decision.answer().toBuilder().setRevision(committed.revision()).build());
-            });
+        .thenApply(result -> {
+          if (!(result instanceof CommandResult.Committed committed)) {
+            return Optional.empty();
+          }
+          if (decision.refusal().isPresent()) {
+            throw decision.refusal().get();
+          }
+          return Optional.of(
+              decision.answer().toBuilder().setRevision(committed.revision()).build());
+        });
   }
 
   private Decision decide(Group meta, OwnKeys keys, CatalogChange request) {

@@ -130,15 +130,13 @@ public final class CatalogService implements Service {
           prepared.thenCompose(
               change -> preparation.prepare(change, other -> changes.submit(meta, other)));
     }
-    return prepared.thenCompose(
-        change ->
-            changes
-                .submit(meta, change)
-                .thenApply(
-                    response -> {
-                      committed.accept(change, response);
-                      return response;
-                    }));
+    return prepared.thenCompose(change ->
+        changes
+            .submit(meta, change)
+            .thenApply(response -> {
+              committed.accept(change, response);
+              return response;
+            }));
   }
 
   /** As {@link #change}, for the recovery that {@code meta} holds all other changes back for. */
@@ -175,10 +173,9 @@ public final class CatalogService implements Service {
   private static <R> CompletionStage<R> atLeader(
       Leaders leaders, Function<Group, CompletionStage<R>> work) {
     return work.apply(leaders.require(CatalogKeys.GROUP, false))
-        .exceptionally(
-            error -> {
-              throw leaders.failure(CatalogKeys.GROUP, GrpcFailure.unwrap(error));
-            });
+        .exceptionally(error -> {
+          throw leaders.failure(CatalogKeys.GROUP, GrpcFailure.unwrap(error));
+        });
   }
 
   private Leaders leaders() {

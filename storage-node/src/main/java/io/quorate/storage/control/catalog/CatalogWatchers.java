@@ -68,11 +68,10 @@ final class CatalogWatchers {
     }
 
     private void wake() {
-      context.runOnContext(
-          ignored -> {
-            isPending = true;
-            proceed();
-          });
+      context.runOnContext(ignored -> {
+        isPending = true;
+        proceed();
+      });
     }
 
     @Override

@@ -132,11 +132,10 @@ public final class LeaderSpreader {
     replicas
         .led(next.group().groupId())
         .map(Group::replica)
-        .ifPresent(
-            replica -> {
-              zoneReturn(replica).attempted(MonotonicClock.nowMs());
-              transfer(replica, next.target());
-            });
+        .ifPresent(replica -> {
+          zoneReturn(replica).attempted(MonotonicClock.nowMs());
+          transfer(replica, next.target());
+        });
   }
 
   private LeaderBalance.LocalGroup describeForZone(
@@ -174,11 +173,10 @@ public final class LeaderSpreader {
     List<LeaderBalance.LocalGroup> groups =
         replicas.serving().map(group -> describe(group.replica(), view, isDraining)).toList();
     LeaderBalance.next(nodeId, groups, leaderCounts, isDraining)
-        .ifPresent(
-            next ->
-                replicas
-                    .serving(next.group().groupId())
-                    .ifPresent(group -> transfer(group.replica(), next.target())));
+        .ifPresent(next ->
+            replicas
+                .serving(next.group().groupId())
+                .ifPresent(group -> transfer(group.replica(), next.target())));
   }
 
   private LeaderBalance.LocalGroup describe(
@@ -223,16 +221,15 @@ public final class LeaderSpreader {
     inFlight =
         replica
             .transferLeadership(target, Cause.BALANCE)
-            .handle(
-                (leader, error) -> {
-                  if (error == null) {
-                    pending.remove(groupId);
-                    LOG.info("group {}: leadership handed to {}", groupId, leader);
-                  } else {
-                    LOG.debug("group {}: leadership not handed over yet", groupId, error);
-                  }
-                  return null;
-                });
+            .handle((leader, error) -> {
+              if (error == null) {
+                pending.remove(groupId);
+                LOG.info("group {}: leadership handed to {}", groupId, leader);
+              } else {
+                LOG.debug("group {}: leadership not handed over yet", groupId, error);
+              }
+              return null;
+            });
   }
 
   /**

@@ -61,11 +61,10 @@ final class LocalCatalog {
       }
       CatalogAge age = Objects.requireNonNullElseGet(replicaAge, CatalogAge::new);
       replicaAge = age;
-      confirmedAt.ifPresent(
-          atNanos -> {
-            age.confirm(atNanos);
-            feed.confirm(view, atNanos);
-          });
+      confirmedAt.ifPresent(atNanos -> {
+        age.confirm(atNanos);
+        feed.confirm(view, atNanos);
+      });
     }
   }
 

@@ -192,10 +192,9 @@ public final class MetaLeader {
           "plan the records of nodes",
           () ->
               NodeRecordPlan.plan(catalog, peers.firstSeen(), states.nodes())
-                  .ifPresent(
-                      change ->
-                          step.begin(
-                              tasks.track(RECORD_NODES, meta.propose(change)), "recording nodes")));
+                  .ifPresent(change ->
+                      step.begin(
+                          tasks.track(RECORD_NODES, meta.propose(change)), "recording nodes")));
     }
   }
 
@@ -217,17 +216,14 @@ public final class MetaLeader {
         .plan("raise the format level", () -> FormatLevels.next(view, states.nodes()))
         .or(() -> tasks.plan("accept the backup keys", () -> AcceptedKeys.next(context)))
         .or(() -> jobs.next(context, false))
-        .or(
-            () ->
-                tasks.plan(
-                    "adopt the members of a group",
-                    () -> MemberAdoption.next(view, states, context.monotonicMs())))
-        .or(
-            () ->
-                tasks.plan(
-                    "begin a repair",
-                    new AutomaticRepair(view, states, context.observed(), context.monotonicMs())
-                        ::next))
+        .or(() ->
+            tasks.plan(
+                "adopt the members of a group",
+                () -> MemberAdoption.next(view, states, context.monotonicMs())))
+        .or(() ->
+            tasks.plan(
+                "begin a repair",
+                new AutomaticRepair(view, states, context.observed(), context.monotonicMs())::next))
         .or(() -> nextOfAutopilot(view))
         .or(() -> nextOfTenants(catalog, context));
   }
@@ -247,12 +243,10 @@ public final class MetaLeader {
     hasNewObservation = false;
     return tasks
         .plan("run the autopilot", () -> autopilotChange(view))
-        .or(
-            () ->
-                tasks.plan(
-                    "save the outages of nodes",
-                    () ->
-                        observer.unsaved(view).map(CatalogChange.newBuilder()::setSaveAutopilot)));
+        .or(() ->
+            tasks.plan(
+                "save the outages of nodes",
+                () -> observer.unsaved(view).map(CatalogChange.newBuilder()::setSaveAutopilot)));
   }
 
   private Optional<CatalogChange.Builder> autopilotChange(CatalogView view) {
@@ -280,15 +274,14 @@ public final class MetaLeader {
     Optional<PlannedChange> next =
         tasks
             .plan("purge a tenant", () -> TenantPurger.next(catalog.view(), states, clock.time()))
-            .or(
-                () ->
-                    config.get().backup().isReadOnly()
-                        ? Optional.empty()
-                        : ScheduledBackups.next(
-                            catalog.tenants(),
-                            context,
-                            config.get().controller().parallelBackups(),
-                            tasks));
+            .or(() ->
+                config.get().backup().isReadOnly()
+                    ? Optional.empty()
+                    : ScheduledBackups.next(
+                        catalog.tenants(),
+                        context,
+                        config.get().controller().parallelBackups(),
+                        tasks));
     checkedJobs = catalog.view().getJobsCount();
     nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
     return next;

@@ -235,11 +235,8 @@ public final class NodeBackups {
         .setArchiveGapAtMs(archiver.gapAtMs(report.getGroupId()));
     archiver
         .archived(report.getGroupId())
-        .ifPresent(
-            end ->
-                report
-                    .setArchivedRevision(end.getRevision())
-                    .setArchivedHistoryId(end.getHistoryId()));
+        .ifPresent(end ->
+            report.setArchivedRevision(end.getRevision()).setArchivedHistoryId(end.getHistoryId()));
   }
 
   /**
@@ -277,12 +274,11 @@ public final class NodeBackups {
     }
     findings.addAll(surveyor.findings());
     feed.current()
-        .ifPresent(
-            view ->
-                view.getGroupsList().stream()
-                    .flatMap(record -> groups.led(record.getGroupId()).stream())
-                    .flatMap(group -> PauseKeeper.findings(group, view))
-                    .forEach(findings::add));
+        .ifPresent(view ->
+            view.getGroupsList().stream()
+                .flatMap(record -> groups.led(record.getGroupId()).stream())
+                .flatMap(group -> PauseKeeper.findings(group, view))
+                .forEach(findings::add));
     return findings;
   }
 

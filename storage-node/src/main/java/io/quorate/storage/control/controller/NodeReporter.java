@@ -93,11 +93,10 @@ public record NodeReporter(
   /** Only a leader of {@code meta} with an earlier version reads this. */
   private static List<String> behind(RaftReplica.Status status) {
     return status.members().stream()
-        .filter(
-            member ->
-                !member.alive()
-                    || !member.hasApplied()
-                    || status.logLastIndex() - member.matchIndex() > GroupMembers.SMALL_LAG_ENTRIES)
+        .filter(member ->
+            !member.alive()
+                || !member.hasApplied()
+                || status.logLastIndex() - member.matchIndex() > GroupMembers.SMALL_LAG_ENTRIES)
         .map(RaftReplica.Member::nodeId)
         .toList();
   }

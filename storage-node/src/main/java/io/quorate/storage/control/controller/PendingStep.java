@@ -27,17 +27,16 @@ final class PendingStep {
   void begin(CompletionStage<?> change, String what) {
     pending =
         change
-            .handle(
-                (result, error) -> {
-                  if (error != null) {
-                    LOG.warn("{} failed or has an unknown outcome, planning again", what, error);
-                  } else if (result instanceof CommandResult.GuardFailed) {
-                    LOG.info("{}: another leader was first", what);
-                  } else {
-                    LOG.info("{} done", what);
-                  }
-                  return null;
-                })
+            .handle((result, error) -> {
+              if (error != null) {
+                LOG.warn("{} failed or has an unknown outcome, planning again", what, error);
+              } else if (result instanceof CommandResult.GuardFailed) {
+                LOG.info("{}: another leader was first", what);
+              } else {
+                LOG.info("{} done", what);
+              }
+              return null;
+            })
             .toCompletableFuture();
   }
 }

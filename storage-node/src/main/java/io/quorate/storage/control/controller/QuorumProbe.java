@@ -82,12 +82,11 @@ public record QuorumProbe(Calls calls, Supplier<String> clusterId, Supplier<List
         .thenCombine(
             replies(witnesses, Methods.NODE_PROBE_QUORUM, request, WITNESS_MS),
             (own, others) ->
-                own.or(
-                    () ->
-                        others.stream()
-                            .map(ProbeQuorumReply::getEvidence)
-                            .filter(found -> !found.isEmpty())
-                            .findFirst()));
+                own.or(() ->
+                    others.stream()
+                        .map(ProbeQuorumReply::getEvidence)
+                        .filter(found -> !found.isEmpty())
+                        .findFirst()));
   }
 
   private <Q, R> CompletableFuture<List<R>> replies(
@@ -99,11 +98,10 @@ public record QuorumProbe(Calls calls, Supplier<String> clusterId, Supplier<List
           calls
               .call(nodeId, method, request, timeoutMs)
               .thenAccept(replies::add)
-              .exceptionally(
-                  error -> {
-                    LOG.debug("no reply to a quorum probe node={}", nodeId, error);
-                    return null;
-                  })
+              .exceptionally(error -> {
+                LOG.debug("no reply to a quorum probe node={}", nodeId, error);
+                return null;
+              })
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
@@ -115,9 +113,8 @@ public record QuorumProbe(Calls calls, Supplier<String> clusterId, Supplier<List
     for (NodeStatus node : statuses) {
       if (node.getClusterId().equals(clusterId.get())) {
         node.getReplicasList().stream()
-            .filter(
-                replica ->
-                    replica.getGroupId().equals(groupId) && RUNNING.contains(replica.getRole()))
+            .filter(replica ->
+                replica.getGroupId().equals(groupId) && RUNNING.contains(replica.getRole()))
             .forEach(replica -> replicas.put(node.getNodeId(), replica));
       }
     }

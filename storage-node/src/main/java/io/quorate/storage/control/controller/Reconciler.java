@@ -108,11 +108,10 @@ public final class Reconciler {
   /** Triggers a pass soon. Thread-safe and cheap. */
   public void kick() {
     if (kicked.compareAndSet(false, true)) {
-      thread.execute(
-          () -> {
-            kicked.set(false);
-            passes.run();
-          });
+      thread.execute(() -> {
+        kicked.set(false);
+        passes.run();
+      });
     }
   }
 
@@ -143,11 +142,10 @@ public final class Reconciler {
     for (Replica replica : replicas.all()) {
       replica
           .serving()
-          .ifPresent(
-              group -> {
-                inputs.add(group.replica().leaderHint());
-                inputs.add(group.machine().appliedIndex());
-              });
+          .ifPresent(group -> {
+            inputs.add(group.replica().leaderHint());
+            inputs.add(group.machine().appliedIndex());
+          });
     }
     return inputs;
   }
@@ -227,16 +225,14 @@ public final class Reconciler {
     long knownEpoch = group.getKnownEpoch() == 0 ? epoch : group.getKnownEpoch();
     replicas
         .find(group.getGroupId())
-        .filter(
-            local ->
-                isMember ? joinedEpoch > local.joinedEpoch() : knownEpoch > local.joinedEpoch())
-        .ifPresent(
-            left -> {
-              LOG.info("deleting a replica that left its group group={}", group.getGroupId());
-              directory.recordLeaving(epoch);
-              replicas.delete(left);
-              assigner.remove(group.getGroupId());
-            });
+        .filter(local ->
+            isMember ? joinedEpoch > local.joinedEpoch() : knownEpoch > local.joinedEpoch())
+        .ifPresent(left -> {
+          LOG.info("deleting a replica that left its group group={}", group.getGroupId());
+          directory.recordLeaving(epoch);
+          replicas.delete(left);
+          assigner.remove(group.getGroupId());
+        });
     // A survivor with a new, empty replica would report the recovery of nothing as a success.
     boolean isSurvivor = group.getChange().getWanted().getSurvivor().equals(nodeId);
     if (isMember && !isSurvivor && directory.identity().mayOpen(group.getGroupId(), epoch)) {
@@ -254,14 +250,13 @@ public final class Reconciler {
     for (String groupId : view.getCluster().getRemovedGroupsList()) {
       replicas
           .find(groupId)
-          .ifPresent(
-              removed -> {
-                LOG.info("deleting the replica of a removed group group={}", groupId);
-                backups.archiver().remove(groupId);
-                directory.recordLeaving(view.getEpoch());
-                replicas.delete(removed);
-                assigner.remove(groupId);
-              });
+          .ifPresent(removed -> {
+            LOG.info("deleting the replica of a removed group group={}", groupId);
+            backups.archiver().remove(groupId);
+            directory.recordLeaving(view.getEpoch());
+            replicas.delete(removed);
+            assigner.remove(groupId);
+          });
     }
   }
 

@@ -43,17 +43,16 @@ public record RecoveryAdmission(QuorumProbe probe, long electionTimeoutMs)
   private CompletionStage<Void> requireLost(String groupId, long untilMs) {
     return probe
         .fromHere(groupId)
-        .thenCompose(
-            evidence -> {
-              if (evidence.isEmpty()) {
-                return CompletableFuture.completedStage(null);
-              }
-              if (MonotonicClock.nowMs() >= untilMs) {
-                throw ErrorCode.CONFLICT.error(RejectedRecovery.message(groupId, evidence.get()));
-              }
-              return CompletableFuture.runAsync(
-                      () -> {}, CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS))
-                  .thenCompose(paused -> requireLost(groupId, untilMs));
-            });
+        .thenCompose(evidence -> {
+          if (evidence.isEmpty()) {
+            return CompletableFuture.completedStage(null);
+          }
+          if (MonotonicClock.nowMs() >= untilMs) {
+            throw ErrorCode.CONFLICT.error(RejectedRecovery.message(groupId, evidence.get()));
+          }
+          return CompletableFuture.runAsync(
+                  () -> {}, CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS))
+              .thenCompose(paused -> requireLost(groupId, untilMs));
+        });
   }
 }

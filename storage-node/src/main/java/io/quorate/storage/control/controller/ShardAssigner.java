@@ -71,14 +71,13 @@ public final class ShardAssigner {
         missing.stream()
             .filter(route -> !MoveWorks.needsCopy(route, record) && !isHidden(ownership, route))
             .limit(MAX_IN_FLIGHT)
-            .map(
-                route ->
-                    new AssignShards(
-                        route.getTenantId(),
-                        route.getFirstShard(),
-                        route.getLastShard(),
-                        route.getEpoch(),
-                        true))
+            .map(route ->
+                new AssignShards(
+                    route.getTenantId(),
+                    route.getFirstShard(),
+                    route.getLastShard(),
+                    route.getEpoch(),
+                    true))
             .toList();
     if (!empty.isEmpty()) {
       assign(group, empty);
@@ -100,17 +99,16 @@ public final class ShardAssigner {
     inFlight.put(
         group.groupId(),
         CompletableFuture.allOf(proposals)
-            .whenComplete(
-                (done, error) -> {
-                  if (error != null) {
-                    LOG.debug("group {}: shards not assigned yet", group.groupId(), error);
-                  } else {
-                    LOG.info("group {}: owns {} shard range(s)", group.groupId(), missing.size());
-                    if (first) {
-                      spreader.firstLeaderReady(group.groupId());
-                    }
-                  }
-                }));
+            .whenComplete((done, error) -> {
+              if (error != null) {
+                LOG.debug("group {}: shards not assigned yet", group.groupId(), error);
+              } else {
+                LOG.info("group {}: owns {} shard range(s)", group.groupId(), missing.size());
+                if (first) {
+                  spreader.firstLeaderReady(group.groupId());
+                }
+              }
+            }));
   }
 
   @SuppressWarnings("ReferenceEquality") // a list is the same object until it changes
@@ -131,9 +129,8 @@ public final class ShardAssigner {
       Group group, Ownership ownership, List<ShardRangeRecord> routes) {
     return routes.stream()
         .filter(route -> route.getGroupId().equals(group.groupId()))
-        .filter(
-            route ->
-                shards(route).anyMatch(shard -> ownership.since(route.getTenantId(), shard) == 0))
+        .filter(route ->
+            shards(route).anyMatch(shard -> ownership.since(route.getTenantId(), shard) == 0))
         .toList();
   }
 

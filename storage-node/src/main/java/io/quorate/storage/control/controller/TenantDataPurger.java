@@ -42,11 +42,10 @@ final class TenantDataPurger {
         inFlight.put(
             group.groupId(),
             steps(group, tenant.getTenantId(), MAX_CONSECUTIVE_STEPS)
-                .exceptionally(
-                    error -> {
-                      LOG.debug("tenant purge failed, retrying group={}", group.groupId(), error);
-                      return null;
-                    })
+                .exceptionally(error -> {
+                  LOG.debug("tenant purge failed, retrying group={}", group.groupId(), error);
+                  return null;
+                })
                 .toCompletableFuture());
         return;
       }
@@ -70,15 +69,14 @@ final class TenantDataPurger {
   private static CompletionStage<Void> steps(Group group, int tenantId, int remaining) {
     return group
         .propose(new RemoveTenant(tenantId, KEYS_PER_STEP))
-        .thenCompose(
-            result -> {
-              boolean isDone = result instanceof CommandResult.Removed removed && removed.done();
-              if (isDone) {
-                LOG.info("tenant data purged group={} tenant={}", group.groupId(), tenantId);
-              }
-              return isDone || remaining == 1
-                  ? CompletableFuture.completedStage(null)
-                  : steps(group, tenantId, remaining - 1);
-            });
+        .thenCompose(result -> {
+          boolean isDone = result instanceof CommandResult.Removed removed && removed.done();
+          if (isDone) {
+            LOG.info("tenant data purged group={} tenant={}", group.groupId(), tenantId);
+          }
+          return isDone || remaining == 1
+              ? CompletableFuture.completedStage(null)
+              : steps(group, tenantId, remaining - 1);
+        });
   }
 }

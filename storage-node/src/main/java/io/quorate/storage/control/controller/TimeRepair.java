@@ -36,11 +36,10 @@ final class TimeRepair {
     checkedTerm = term;
     dueMs = MonotonicClock.nowMs() + INTERVAL_MS;
     meta.readOwnLocally(keys -> FutureTimes.plan(new StoredCatalog(keys), view, time))
-        .ifPresent(
-            change -> {
-              // More may be left, and the change may fail.
-              dueMs = MonotonicClock.nowMs() + 1_000;
-              step.begin(meta.propose(change), "correcting times that a wrong clock has stored");
-            });
+        .ifPresent(change -> {
+          // More may be left, and the change may fail.
+          dueMs = MonotonicClock.nowMs() + 1_000;
+          step.begin(meta.propose(change), "correcting times that a wrong clock has stored");
+        });
   }
 }

@@ -62,12 +62,11 @@ final class ZoneReturn {
     zones = preference.zones();
     List<Member> better =
         status.members().stream()
-            .filter(
-                member ->
-                    member.alive()
-                        && !member.learner()
-                        && !member.isImpaired()
-                        && !excluded.contains(member.nodeId()))
+            .filter(member ->
+                member.alive()
+                    && !member.learner()
+                    && !member.isImpaired()
+                    && !excluded.contains(member.nodeId()))
             .filter(member -> preference.rank(member.nodeId()) < preference.rank(selfId))
             .toList();
     caughtUpAtMs.keySet().retainAll(better.stream().map(Member::nodeId).toList());

@@ -27,11 +27,8 @@ final class JobAudit {
     if (!line.getTenant().isEmpty()) {
       catalog
           .findTenant(line.getTenant())
-          .ifPresent(
-              tenant ->
-                  job.getAuditBuilder()
-                      .setTenant(tenant.getName())
-                      .setTenantId(tenant.getTenantId()));
+          .ifPresent(tenant ->
+              job.getAuditBuilder().setTenant(tenant.getName()).setTenantId(tenant.getTenantId()));
     }
   }
 

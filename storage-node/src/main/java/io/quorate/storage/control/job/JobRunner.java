@@ -102,12 +102,11 @@ public final class JobRunner {
   public Optional<PlannedChange> next(JobContext context, boolean ofTenants) {
     return context.view().getJobsList().stream()
         .filter(job -> Jobs.isStartedByTenants(job) == ofTenants)
-        .flatMap(
-            job ->
-                tasks
-                    .plan(task(EXPIRE, job), () -> expiry(job, context))
-                    .or(() -> tasks.plan(task(ADVANCE, job), () -> event(job, context)))
-                    .stream())
+        .flatMap(job ->
+            tasks
+                .plan(task(EXPIRE, job), () -> expiry(job, context))
+                .or(() -> tasks.plan(task(ADVANCE, job), () -> event(job, context)))
+                .stream())
         .findFirst()
         .or(() -> ofTenants ? Optional.empty() : pendingOutcome(context));
   }
@@ -162,16 +161,15 @@ public final class JobRunner {
     return progress.values().stream()
         .filter(last -> last.stalledMs() > warningMs)
         .limit(MAX_FINDINGS)
-        .map(
-            last ->
-                Findings.warning(
-                    "job_stalled",
-                    "Job %s (%s) has made no progress for more than %s."
-                        .formatted(
-                            last.job().getJobId(),
-                            Job.of(last.job()).info().description(),
-                            TimeSpan.words(warningMs)),
-                    "See what it waits for: quorate job show " + last.job().getJobId()))
+        .map(last ->
+            Findings.warning(
+                "job_stalled",
+                "Job %s (%s) has made no progress for more than %s."
+                    .formatted(
+                        last.job().getJobId(),
+                        Job.of(last.job()).info().description(),
+                        TimeSpan.words(warningMs)),
+                "See what it waits for: quorate job show " + last.job().getJobId()))
         .toList();
   }
 }

@@ -96,14 +96,13 @@ public final class TaskBackoff {
   /** Records the outcome of a task's change, before the returned stage completes. */
   public <T> CompletionStage<T> track(String task, CompletionStage<T> change) {
     long startMs = monotonicMs.getAsLong();
-    return change.whenComplete(
-        (result, error) -> {
-          if (error == null) {
-            clear(task);
-          } else {
-            failed(task, GrpcFailure.unwrap(error), monotonicMs.getAsLong() - startMs);
-          }
-        });
+    return change.whenComplete((result, error) -> {
+      if (error == null) {
+        clear(task);
+      } else {
+        failed(task, GrpcFailure.unwrap(error), monotonicMs.getAsLong() - startMs);
+      }
+    });
   }
 
   /** A task that fails slowly pauses for at least as long as it has kept the others waiting. */
@@ -142,13 +141,12 @@ public final class TaskBackoff {
         .filter(
             task -> task.getValue().lastAtMs() - task.getValue().firstAtMs() >= REPORTED_AFTER_MS)
         .limit(MAX_FINDINGS)
-        .map(
-            task ->
-                Findings.warning(
-                    "controller_task_failing",
-                    "The leader of meta has repeatedly failed to %s: %s"
-                        .formatted(task.getKey(), task.getValue().error()),
-                    "Remove that cause, or cancel the job if it is one. The node's log has the details. The task is retried, and other tasks continue."))
+        .map(task ->
+            Findings.warning(
+                "controller_task_failing",
+                "The leader of meta has repeatedly failed to %s: %s"
+                    .formatted(task.getKey(), task.getValue().error()),
+                "Remove that cause, or cancel the job if it is one. The node's log has the details. The task is retried, and other tasks continue."))
         .toList();
   }
 }

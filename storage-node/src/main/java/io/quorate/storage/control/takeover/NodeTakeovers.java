@@ -91,11 +91,10 @@ public final class NodeTakeovers {
     this.file = new TakeoverFile(dataDirectory);
     this.fence = new Fence(file.read(), System::nanoTime);
     var unused =
-        feed.subscribe(
-            view -> {
-              fence.dropThoseOfOthers(view.getCluster().getClusterId());
-              fence.follow(view.getCluster().getTakeoversList());
-            });
+        feed.subscribe(view -> {
+          fence.dropThoseOfOthers(view.getCluster().getClusterId());
+          fence.follow(view.getCluster().getTakeoversList());
+        });
   }
 
   public Fence fence() {
@@ -224,17 +223,16 @@ public final class NodeTakeovers {
             REPORT_TIMEOUT_MS);
     isReporting = true;
     var unused =
-        reply.whenComplete(
-            (changed, error) -> {
-              if (error != null
-                  && GrpcFailure.unwrap(error) instanceof QuorateException rejection
-                  && rejection.code() == ErrorCode.BACKUP_KEY_UNKNOWN) {
-                fence.reject(takeover);
-              } else if (error != null) {
-                LOG.debug("takeover not recorded in the catalog, retrying", error);
-              }
-              isReporting = false;
-            });
+        reply.whenComplete((changed, error) -> {
+          if (error != null
+              && GrpcFailure.unwrap(error) instanceof QuorateException rejection
+              && rejection.code() == ErrorCode.BACKUP_KEY_UNKNOWN) {
+            fence.reject(takeover);
+          } else if (error != null) {
+            LOG.debug("takeover not recorded in the catalog, retrying", error);
+          }
+          isReporting = false;
+        });
   }
 
   public List<Finding> findings() {

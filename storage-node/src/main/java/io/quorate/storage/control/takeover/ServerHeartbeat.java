@@ -78,10 +78,8 @@ final class ServerHeartbeat {
     Set<String> all = new TreeSet<>();
     view.getNodesList().forEach(node -> all.add(node.getAddress()));
     List<CatalogRecord> machines =
-        meta.readOwnLocally(
-            keys ->
-                new StoredCatalog(keys)
-                    .list(CatalogKeys.MACHINES, "", CatalogTransaction.MAX_NODES));
+        meta.readOwnLocally(keys ->
+            new StoredCatalog(keys).list(CatalogKeys.MACHINES, "", CatalogTransaction.MAX_NODES));
     for (CatalogRecord record : machines) {
       try {
         MachineRecord machine = MachineRecord.parseFrom(record.value());

@@ -90,12 +90,11 @@ final class TakeoverWatch {
 
   Optional<Finding> finding() {
     return Optional.ofNullable(ignored)
-        .map(
-            name ->
-                Findings.warning(
-                    "takeover_ignored",
-                    "The backup store has a takeover that the current backup key does not authenticate, so this cluster continues: %s/%s."
-                        .formatted(Takeovers.DIRECTORY, name),
-                    "If a rebuild of this cluster runs, stop one of the two. Otherwise replace the store's credentials, and delete the file."));
+        .map(name ->
+            Findings.warning(
+                "takeover_ignored",
+                "The backup store has a takeover that the current backup key does not authenticate, so this cluster continues: %s/%s."
+                    .formatted(Takeovers.DIRECTORY, name),
+                "If a rebuild of this cluster runs, stop one of the two. Otherwise replace the store's credentials, and delete the file."));
   }
 }

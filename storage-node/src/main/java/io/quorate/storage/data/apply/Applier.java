@@ -624,11 +624,10 @@ final class Applier {
     if (IntStream.rangeClosed(assign.firstShard(), assign.lastShard())
         .noneMatch(shard -> ownership.hides(assign.tenantId(), shard))) {
       OwnershipRecords.write(writer, ownership, assign, revision + 1)
-          .ifPresent(
-              changed -> {
-                ownership = changed;
-                revision++;
-              });
+          .ifPresent(changed -> {
+            ownership = changed;
+            revision++;
+          });
     }
     return CommandResult.DONE;
   }

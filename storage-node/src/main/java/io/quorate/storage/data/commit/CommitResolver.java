@@ -81,10 +81,8 @@ final class CommitResolver {
         acknowledged.clear();
         expected
             .values()
-            .forEach(
-                waiting ->
-                    actions.add(
-                        () -> waiting.completeExceptionally(TxnCoordinator.stillApplying())));
+            .forEach(waiting ->
+                actions.add(() -> waiting.completeExceptionally(TxnCoordinator.stillApplying())));
         expected.clear();
       } else {
         for (int tenantId : tenants) {
@@ -123,16 +121,15 @@ final class CommitResolver {
         }
       }
     }
-    due.forEach(
-        (groupId, ofGroup) -> {
-          Channel channel = new Channel(tenantId, groupId);
-          if (busy.add(channel)) {
-            actions.add(
-                groupId.equals(group.groupId())
-                    ? finish(channel, ofGroup)
-                    : () -> resolve(channel, ofGroup));
-          }
-        });
+    due.forEach((groupId, ofGroup) -> {
+      Channel channel = new Channel(tenantId, groupId);
+      if (busy.add(channel)) {
+        actions.add(
+            groupId.equals(group.groupId())
+                ? finish(channel, ofGroup)
+                : () -> resolve(channel, ofGroup));
+      }
+    });
   }
 
   private static boolean isConfirmed(TxnRecord record) {
@@ -166,11 +163,10 @@ final class CommitResolver {
         channel,
         peers
             .call(call, CALL_MS)
-            .exceptionallyCompose(
-                error ->
-                    peers.isRemoved(channel.groupId(), records.get(0).getEpoch())
-                        ? CompletableFuture.completedStage(giveUp(channel, records.get(0)))
-                        : CompletableFuture.failedStage(error))
+            .exceptionallyCompose(error ->
+                peers.isRemoved(channel.groupId(), records.get(0).getEpoch())
+                    ? CompletableFuture.completedStage(giveUp(channel, records.get(0)))
+                    : CompletableFuture.failedStage(error))
             .thenAccept(reply -> acknowledge(channel, records, reply)));
   }
 
@@ -218,19 +214,18 @@ final class CommitResolver {
   }
 
   private void ended(Channel channel, CompletionStage<?> call) {
-    call.whenComplete(
-        (result, error) -> {
-          if (error == null) {
-            release(channel);
-          } else {
-            LOG.debug(
-                "commit records not delivered, retrying group={} to={}",
-                group.groupId(),
-                channel.groupId(),
-                error);
-            group.clock().timer().after(RETRY_MS, () -> release(channel));
-          }
-        });
+    call.whenComplete((result, error) -> {
+      if (error == null) {
+        release(channel);
+      } else {
+        LOG.debug(
+            "commit records not delivered, retrying group={} to={}",
+            group.groupId(),
+            channel.groupId(),
+            error);
+        group.clock().timer().after(RETRY_MS, () -> release(channel));
+      }
+    });
   }
 
   private void release(Channel channel) {

@@ -71,12 +71,11 @@ final class OrphanedIntents {
         .machine()
         .transactions()
         .intents()
-        .forEach(
-            (tenantId, intents) ->
-                intents.stream()
-                    .filter(intent -> intent.revision() <= revision)
-                    .collect(Collectors.groupingBy(Intent::home, TreeMap::new, Collectors.toList()))
-                    .forEach((home, old) -> inquire(new Inquiry(tenantId, home), old)));
+        .forEach((tenantId, intents) ->
+            intents.stream()
+                .filter(intent -> intent.revision() <= revision)
+                .collect(Collectors.groupingBy(Intent::home, TreeMap::new, Collectors.toList()))
+                .forEach((home, old) -> inquire(new Inquiry(tenantId, home), old)));
   }
 
   private void inquire(Inquiry inquiry, List<Intent> intents) {
@@ -88,27 +87,24 @@ final class OrphanedIntents {
     peers
         .call(TxnCall.newBuilder().setGroupId(inquiry.home()).setCommand(command).build(), CALL_MS)
         .thenApply(TxnReply::getAbortedList)
-        .exceptionally(
-            unanswered -> {
-              LOG.debug(
-                  "home group did not respond group={} home={}",
-                  group.groupId(),
-                  inquiry.home(),
-                  unanswered);
-              return intents.stream()
-                  .filter(intent -> peers.isRemoved(intent.home(), intent.epoch()))
-                  .map(Intent::id)
-                  .toList();
-            })
+        .exceptionally(unanswered -> {
+          LOG.debug(
+              "home group did not respond group={} home={}",
+              group.groupId(),
+              inquiry.home(),
+              unanswered);
+          return intents.stream()
+              .filter(intent -> peers.isRemoved(intent.home(), intent.epoch()))
+              .map(Intent::id)
+              .toList();
+        })
         .thenCompose(aborted -> discard(inquiry.tenantId(), aborted))
-        .whenComplete(
-            (reply, error) -> {
-              inquiring.remove(inquiry);
-              if (error != null) {
-                LOG.debug(
-                    "orphaned intents not discarded, retrying group={}", group.groupId(), error);
-              }
-            });
+        .whenComplete((reply, error) -> {
+          inquiring.remove(inquiry);
+          if (error != null) {
+            LOG.debug("orphaned intents not discarded, retrying group={}", group.groupId(), error);
+          }
+        });
   }
 
   private CompletionStage<TxnReply> discard(int tenantId, List<Long> ids) {

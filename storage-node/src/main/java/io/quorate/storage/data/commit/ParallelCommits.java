@@ -117,15 +117,14 @@ final class ParallelCommits {
     }
     return afterConfirms(tenantId, waitMs)
         .thenCompose(now -> group.step(decide))
-        .whenComplete(
-            (reply, error) -> {
-              synchronized (this) {
-                of(tenantId).decides--;
-                if (error != null && Failures.of(error).code().fate() == ErrorCode.Fate.UNKNOWN) {
-                  uncertainTerm = Math.max(uncertainTerm, decide.step().getDecide().getTerm());
-                }
-              }
-            });
+        .whenComplete((reply, error) -> {
+          synchronized (this) {
+            of(tenantId).decides--;
+            if (error != null && Failures.of(error).code().fate() == ErrorCode.Fate.UNKNOWN) {
+              uncertainTerm = Math.max(uncertainTerm, decide.step().getDecide().getTerm());
+            }
+          }
+        });
   }
 
   /**
@@ -224,19 +223,17 @@ final class ParallelCommits {
       CommitCommand.Confirm.Builder confirm =
           CommitCommand.Confirm.newBuilder().addAllAborts(abandoned);
       decisions.forEach(decision -> confirm.addCommits(decision.record()));
-      actions.add(
-          () ->
-              propose(
-                  tenantId,
-                  CompletableFuture.completedStage(confirm.build()),
-                  reply -> decisions.forEach(decision -> report(decision, reply))));
+      actions.add(() ->
+          propose(
+              tenantId,
+              CompletableFuture.completedStage(confirm.build()),
+              reply -> decisions.forEach(decision -> report(decision, reply))));
     } else if (tenant.isConfirming) {
-      actions.add(
-          () ->
-              propose(
-                  tenantId,
-                  recovery.verdictOn(tenantId, inDoubt),
-                  reply -> countRecovery(tenantId, inDoubt, reply)));
+      actions.add(() ->
+          propose(
+              tenantId,
+              recovery.verdictOn(tenantId, inDoubt),
+              reply -> countRecovery(tenantId, inDoubt, reply)));
     }
     if (term == 0 || !mayCommit) {
       // They follow the aborts in the log. Waiting for those could last as long as new ones arrive.
@@ -258,27 +255,22 @@ final class ParallelCommits {
   private void propose(
       int tenantId, CompletionStage<CommitCommand.Confirm> verdict, Consumer<TxnReply> applied) {
     verdict
-        .thenCompose(
-            confirm ->
-                group.step(
-                    Command.CommitStep.of(
-                        CommitCommand.newBuilder()
-                            .setTenantId(tenantId)
-                            .setConfirm(confirm)
-                            .build())))
-        .whenComplete(
-            (reply, error) -> {
-              if (error == null) {
-                applied.accept(reply);
-                release(tenantId);
-                return;
-              }
-              LOG.debug("stages not confirmed, retrying group={}", group.groupId(), error);
-              synchronized (this) {
-                of(tenantId).obstacle = SuspectGroups.shortened(Failures.of(error).detail());
-              }
-              group.clock().timer().after(RETRY_MS, () -> release(tenantId));
-            });
+        .thenCompose(confirm ->
+            group.step(
+                Command.CommitStep.of(
+                    CommitCommand.newBuilder().setTenantId(tenantId).setConfirm(confirm).build())))
+        .whenComplete((reply, error) -> {
+          if (error == null) {
+            applied.accept(reply);
+            release(tenantId);
+            return;
+          }
+          LOG.debug("stages not confirmed, retrying group={}", group.groupId(), error);
+          synchronized (this) {
+            of(tenantId).obstacle = SuspectGroups.shortened(Failures.of(error).detail());
+          }
+          group.clock().timer().after(RETRY_MS, () -> release(tenantId));
+        });
   }
 
   /** A confirm that leaves out a stage in doubt ends none. */

@@ -58,11 +58,10 @@ public final class PrepareBatches {
             .map(prepare -> single.apply(one.setCommand(prepare).build()).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-        .thenApply(
-            all ->
-                TxnReply.newBuilder()
-                    .addAllPrepared(replies.stream().map(CompletableFuture::join).toList())
-                    .build());
+        .thenApply(all ->
+            TxnReply.newBuilder()
+                .addAllPrepared(replies.stream().map(CompletableFuture::join).toList())
+                .build());
   }
 
   /** Makes a call of any kind. A prepare's timeout does not count its time in a batch. */
@@ -113,22 +112,21 @@ public final class PrepareBatches {
     CompletableFuture.completedStage(call.build())
         .thenCompose(built -> transport.apply(built, timeoutMs))
         .thenApply(reply -> reply.getPreparedList().subList(0, batch.size()))
-        .whenComplete(
-            (replies, error) -> {
-              if (error != null) {
-                // The queued prepares fail too, so that none waits for a series of timeouts.
-                List<Pending> failed = new ArrayList<>(batch);
-                failed.addAll(abandon(channel));
-                failed.forEach(pending -> pending.reply().completeExceptionally(error));
-                return;
-              }
-              List<Pending> next = take(channel, MAX_PREPARES);
-              for (int i = 0; i < batch.size(); i++) {
-                batch.get(i).reply().complete(replies.get(i));
-              }
-              if (!next.isEmpty()) {
-                send(channel, next);
-              }
-            });
+        .whenComplete((replies, error) -> {
+          if (error != null) {
+            // The queued prepares fail too, so that none waits for a series of timeouts.
+            List<Pending> failed = new ArrayList<>(batch);
+            failed.addAll(abandon(channel));
+            failed.forEach(pending -> pending.reply().completeExceptionally(error));
+            return;
+          }
+          List<Pending> next = take(channel, MAX_PREPARES);
+          for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).reply().complete(replies.get(i));
+          }
+          if (!next.isEmpty()) {
+            send(channel, next);
+          }
+        });
   }
 }

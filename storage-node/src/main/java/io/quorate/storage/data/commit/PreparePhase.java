@@ -142,17 +142,16 @@ final class PreparePhase {
     }
     return suspects
         .awaitResponse(groupId, plan.operation().tenantId(), leftMs())
-        .thenCompose(
-            hasResponded -> {
-              if (!hasResponded || !mayRetry()) {
-                return CompletableFuture.completedStage(suspects.refusal(groupId));
-              }
-              if (asked.contains(groupId)) {
-                // The first abort was probably lost, and an intent would block the next attempt.
-                abort(groupId);
-              }
-              return next.apply((int) Math.max(1, leftMs()));
-            });
+        .thenCompose(hasResponded -> {
+          if (!hasResponded || !mayRetry()) {
+            return CompletableFuture.completedStage(suspects.refusal(groupId));
+          }
+          if (asked.contains(groupId)) {
+            // The first abort was probably lost, and an intent would block the next attempt.
+            abort(groupId);
+          }
+          return next.apply((int) Math.max(1, leftMs()));
+        });
   }
 
   private boolean mayRetry() {
@@ -179,14 +178,13 @@ final class PreparePhase {
     String groupId = participants.get(prepared.size());
     return prepare(groupId, ask(groupId), false)
         .thenApply(this::charged)
-        .thenCompose(
-            reply -> {
-              if (!reply.hasVote()) {
-                return CompletableFuture.completedStage(Optional.of(reply));
-              }
-              count(groupId, reply.getVote());
-              return inOrder();
-            });
+        .thenCompose(reply -> {
+          if (!reply.hasVote()) {
+            return CompletableFuture.completedStage(Optional.of(reply));
+          }
+          count(groupId, reply.getVote());
+          return inOrder();
+        });
   }
 
   /** As {@link #inOrder}. It waits for all replies, so that no abort overtakes its prepare. */
@@ -196,20 +194,19 @@ final class PreparePhase {
         .forEach(
             groupId -> replies.put(groupId, call(groupId, ask(groupId), 0).toCompletableFuture()));
     return CompletableFuture.allOf(replies.values().toArray(CompletableFuture[]::new))
-        .thenApply(
-            all -> {
-              for (Map.Entry<String, CompletableFuture<TxnReply>> ofGroup : replies.entrySet()) {
-                TxnReply reply = charged(ofGroup.getValue().join());
-                if (!reply.hasVote()) {
-                  ErrorCode refused = refusalIn(reply);
-                  hasYielded = refused == ErrorCode.KEY_LOCKED;
-                  return Optional.of(
-                      refused == ErrorCode.UNAVAILABLE ? abortFor(ofGroup.getKey()) : reply);
-                }
-                count(ofGroup.getKey(), reply.getVote());
-              }
-              return Optional.empty();
-            });
+        .thenApply(all -> {
+          for (Map.Entry<String, CompletableFuture<TxnReply>> ofGroup : replies.entrySet()) {
+            TxnReply reply = charged(ofGroup.getValue().join());
+            if (!reply.hasVote()) {
+              ErrorCode refused = refusalIn(reply);
+              hasYielded = refused == ErrorCode.KEY_LOCKED;
+              return Optional.of(
+                  refused == ErrorCode.UNAVAILABLE ? abortFor(ofGroup.getKey()) : reply);
+            }
+            count(ofGroup.getKey(), reply.getVote());
+          }
+          return Optional.empty();
+        });
   }
 
   private CommitCommand ask(String groupId) {
@@ -243,27 +240,25 @@ final class PreparePhase {
     // A paused leader must not use up the whole time, so a long wait for locks takes several calls.
     int waitMs = waits ? (int) Math.max(1, Math.min(CALL_MS, leftMs())) : 0;
     return call(groupId, command, waitMs)
-        .thenCompose(
-            reply -> {
-              ErrorCode refused = refusalIn(reply);
-              if (refused == ErrorCode.UNAVAILABLE && (!prepared.isEmpty() || slot.isWanted())) {
-                return CompletableFuture.completedStage(abortFor(groupId));
-              } else if (refused == ErrorCode.KEY_LOCKED && !waits) {
-                slot.blocked();
-                return prepare(groupId, command, true);
-              }
-              boolean isTransient =
-                  refused == ErrorCode.UNAVAILABLE || refused == ErrorCode.KEY_LOCKED;
-              if (isTransient && mayRetry()) {
-                slot.blocked();
-                return group
-                    .clock()
-                    .timer()
-                    .delay(RETRY_MS)
-                    .thenCompose(due -> prepare(groupId, command, refused == ErrorCode.KEY_LOCKED));
-              }
-              return CompletableFuture.completedStage(reply);
-            });
+        .thenCompose(reply -> {
+          ErrorCode refused = refusalIn(reply);
+          if (refused == ErrorCode.UNAVAILABLE && (!prepared.isEmpty() || slot.isWanted())) {
+            return CompletableFuture.completedStage(abortFor(groupId));
+          } else if (refused == ErrorCode.KEY_LOCKED && !waits) {
+            slot.blocked();
+            return prepare(groupId, command, true);
+          }
+          boolean isTransient = refused == ErrorCode.UNAVAILABLE || refused == ErrorCode.KEY_LOCKED;
+          if (isTransient && mayRetry()) {
+            slot.blocked();
+            return group
+                .clock()
+                .timer()
+                .delay(RETRY_MS)
+                .thenCompose(due -> prepare(groupId, command, refused == ErrorCode.KEY_LOCKED));
+          }
+          return CompletableFuture.completedStage(reply);
+        });
   }
 
   /** Sends a prepare once. A failed call completes with a rejection. */
@@ -278,12 +273,11 @@ final class PreparePhase {
             .build();
     return peers
         .call(call, waitMs + CALL_MS + slackMs)
-        .whenComplete(
-            (reply, error) -> {
-              if (error == null) {
-                suspects.responded(groupId);
-              }
-            })
+        .whenComplete((reply, error) -> {
+          if (error == null) {
+            suspects.responded(groupId);
+          }
+        })
         .exceptionally(error -> failed(groupId, Failures.of(error)));
   }
 

@@ -55,16 +55,15 @@ final class PrepareTurns {
       turn.complete(false);
     }
     Runnable cancel = turn.isDone() ? () -> {} : timer.after(waitMs, () -> turn.complete(false));
-    return turn.thenCompose(
-        hasTurn -> {
-          cancel.run();
-          if (hasTurn) {
-            return turn.thenCompose(now -> prepare.get())
-                .whenComplete((reply, error) -> ticket.leave());
-          }
-          keep(id, new KeptPlace(ticket));
-          return CompletableFuture.completedStage(Outcomes.refusal(ErrorCode.KEY_LOCKED));
-        });
+    return turn.thenCompose(hasTurn -> {
+      cancel.run();
+      if (hasTurn) {
+        return turn.thenCompose(now -> prepare.get())
+            .whenComplete((reply, error) -> ticket.leave());
+      }
+      keep(id, new KeptPlace(ticket));
+      return CompletableFuture.completedStage(Outcomes.refusal(ErrorCode.KEY_LOCKED));
+    });
   }
 
   private void keep(long id, KeptPlace place) {

@@ -42,14 +42,13 @@ record StageRecovery(TxnPeers peers) {
             .map(groupId -> receiptsOf(groupId, fence, epoch))
             .toList();
     return CompletableFuture.allOf(receipts.toArray(CompletableFuture[]::new))
-        .thenApply(
-            all ->
-                verdict(
-                    stages,
-                    receipts.stream()
-                        .flatMap(ofGroup -> ofGroup.join().stream())
-                        .sorted(Comparator.comparingLong(TxnRecord::getNumber))
-                        .toList()));
+        .thenApply(all ->
+            verdict(
+                stages,
+                receipts.stream()
+                    .flatMap(ofGroup -> ofGroup.join().stream())
+                    .sorted(Comparator.comparingLong(TxnRecord::getNumber))
+                    .toList()));
   }
 
   private CompletableFuture<List<TxnRecord>> receiptsOf(
@@ -58,15 +57,14 @@ record StageRecovery(TxnPeers peers) {
             TxnCall.newBuilder().setGroupId(groupId).setCommand(fence).build())
         .thenCompose(call -> peers.call(call, CALL_MS))
         .thenApply(TxnReply::getRecordsList)
-        .exceptionally(
-            error -> {
-              if (peers.isRemoved(groupId, epoch)) {
-                return List.of();
-              }
-              throw ErrorCode.UNAVAILABLE.error(
-                  "group %s does not respond: %s".formatted(groupId, Failures.of(error).detail()),
-                  error);
-            });
+        .exceptionally(error -> {
+          if (peers.isRemoved(groupId, epoch)) {
+            return List.of();
+          }
+          throw ErrorCode.UNAVAILABLE.error(
+              "group %s does not respond: %s".formatted(groupId, Failures.of(error).detail()),
+              error);
+        });
   }
 
   private static CommitCommand.Confirm verdict(List<TxnRecord> stages, List<TxnRecord> receipts) {

@@ -108,18 +108,17 @@ final class SuspectGroups {
         .timer()
         .delay(RETRY_MS)
         .thenCompose(due -> peers.call(call, PROBE_MS))
-        .whenComplete(
-            (reply, error) -> {
-              if (error == null) {
-                responded(groupId);
-                endWaits(groupId).forEach(wait -> wait.complete(true));
-                return;
-              }
-              failed(groupId, Failures.of(error));
-              if (isStillAwaited(groupId)) {
-                probe(call);
-              }
-            });
+        .whenComplete((reply, error) -> {
+          if (error == null) {
+            responded(groupId);
+            endWaits(groupId).forEach(wait -> wait.complete(true));
+            return;
+          }
+          failed(groupId, Failures.of(error));
+          if (isStillAwaited(groupId)) {
+            probe(call);
+          }
+        });
   }
 
   private synchronized List<CompletableFuture<Boolean>> endWaits(String groupId) {

@@ -72,21 +72,19 @@ final class TxnAttempt {
     return parallel
         .afterRecovery(tenantId, prepares.leftMs())
         .thenCompose(now -> commit(!hasMetLock && prepares.expectsNoWait()))
-        .whenComplete(
-            (reply, error) -> {
-              // First, because a recall or a queued retry would take the stage for a commit.
-              ended.run();
-              leaveQueue.run();
-              if (!mayBeCommitted) {
-                prepares.abort();
-              }
-            })
+        .whenComplete((reply, error) -> {
+          // First, because a recall or a queued retry would take the stage for a commit.
+          ended.run();
+          leaveQueue.run();
+          if (!mayBeCommitted) {
+            prepares.abort();
+          }
+        })
         .thenCompose(this::recalled)
-        .whenComplete(
-            (reply, error) ->
-                group
-                    .txnResults()
-                    .count(error == null ? resultOf(reply) : resultOf(Failures.of(error).code())));
+        .whenComplete((reply, error) ->
+            group
+                .txnResults()
+                .count(error == null ? resultOf(reply) : resultOf(Failures.of(error).code())));
   }
 
   private CompletionStage<TxnReply> commit(boolean isOptimistic) {
@@ -100,9 +98,8 @@ final class TxnAttempt {
       ticket.leave();
     }
     return (isOptimistic && plan.participants().size() > 1 ? prepares.atOnce() : prepares.inOrder())
-        .thenCompose(
-            rejected ->
-                rejected.map(CompletableFuture::completedStage).orElseGet(this::decideInTurn));
+        .thenCompose(rejected ->
+            rejected.map(CompletableFuture::completedStage).orElseGet(this::decideInTurn));
   }
 
   /** The request id counts as a key, so that a retry waits for a stage even if both only read. */
@@ -136,13 +133,11 @@ final class TxnAttempt {
             .exceptionally(error -> Outcomes.refusal(Failures.of(error).code()));
     return prepares
         .atOnce()
-        .thenCompose(
-            rejected ->
-                staged.thenCompose(
-                    own ->
-                        rejected
-                            .map(CompletableFuture::completedStage)
-                            .orElseGet(() -> decideStaged(own))));
+        .thenCompose(rejected ->
+            staged.thenCompose(own ->
+                rejected
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> decideStaged(own))));
   }
 
   private CompletionStage<TxnReply> decideStaged(TxnReply own) {
@@ -207,12 +202,11 @@ final class TxnAttempt {
     return parallel
         .decideInOrder(new Command.CommitStep(command.build(), part), prepares.leftMs())
         .thenApply(prepares::charged)
-        .whenComplete(
-            (reply, error) ->
-                mayBeCommitted =
-                    error == null
-                        ? reply.hasRecord()
-                        : Failures.of(error).code().fate() == ErrorCode.Fate.UNKNOWN);
+        .whenComplete((reply, error) ->
+            mayBeCommitted =
+                error == null
+                    ? reply.hasRecord()
+                    : Failures.of(error).code().fate() == ErrorCode.Fate.UNKNOWN);
   }
 
   /** Fetches the outcome of an earlier attempt, if a group has said that there was one. */
@@ -229,20 +223,19 @@ final class TxnAttempt {
   private CompletionStage<TxnReply> recall(Command.CommitStep recall, long pauseMs) {
     return group
         .step(recall)
-        .thenCompose(
-            reply -> {
-              if (!reply.getInProgress()) {
-                return CompletableFuture.completedStage(reply);
-              }
-              if (prepares.leftMs() <= pauseMs) {
-                throw TxnCoordinator.stillApplying();
-              }
-              return group
-                  .clock()
-                  .timer()
-                  .delay(pauseMs)
-                  .thenCompose(due -> recall(recall, 2 * pauseMs));
-            });
+        .thenCompose(reply -> {
+          if (!reply.getInProgress()) {
+            return CompletableFuture.completedStage(reply);
+          }
+          if (prepares.leftMs() <= pauseMs) {
+            throw TxnCoordinator.stillApplying();
+          }
+          return group
+              .clock()
+              .timer()
+              .delay(pauseMs)
+              .thenCompose(due -> recall(recall, 2 * pauseMs));
+        });
   }
 
   private TxnResultCounts.Result resultOf(TxnReply reply) {

@@ -115,26 +115,25 @@ public final class TxnCoordinator implements Coordinator {
   public CompletionStage<Outcome> run(Command.Data transaction, int waitMs) {
     Operation operation = transaction.operation();
     return CompletableFuture.completedStage(operation)
-        .thenCompose(
-            now -> {
-              ErrorCode invalid = OperationValidation.invalid(operation);
-              if (invalid != null) {
-                return CompletableFuture.completedStage(new Outcome.Refused(invalid));
-              }
-              TxnPlan plan = new TxnPlan(transaction, peers.routing());
-              LockWait request =
-                  new LockWait(
-                      LockWait.Kind.COORDINATE, operation.tenantId(), KeyLocks.NONE, plan.bytes());
-              return group
-                  .locks()
-                  .inTurn(
-                      request,
-                      waitMs,
-                      () ->
-                          plan.home().equals(group.groupId())
-                              ? attempt(plan, waitMs, false)
-                              : forward(plan, waitMs));
-            });
+        .thenCompose(now -> {
+          ErrorCode invalid = OperationValidation.invalid(operation);
+          if (invalid != null) {
+            return CompletableFuture.completedStage(new Outcome.Refused(invalid));
+          }
+          TxnPlan plan = new TxnPlan(transaction, peers.routing());
+          LockWait request =
+              new LockWait(
+                  LockWait.Kind.COORDINATE, operation.tenantId(), KeyLocks.NONE, plan.bytes());
+          return group
+              .locks()
+              .inTurn(
+                  request,
+                  waitMs,
+                  () ->
+                      plan.home().equals(group.groupId())
+                          ? attempt(plan, waitMs, false)
+                          : forward(plan, waitMs));
+        });
   }
 
   private CompletionStage<Outcome> attempt(TxnPlan plan, int waitMs, boolean hasMetLock) {
@@ -142,14 +141,13 @@ public final class TxnCoordinator implements Coordinator {
     AttemptAdmission.Slot slot =
         admission.enter(operation.tenantId(), estimates.of(operation), waitMs);
     return slot.isAdmitted()
-        .thenCompose(
-            isAdmitted -> {
-              if (isAdmitted) {
-                return start(plan, slot, hasMetLock);
-              }
-              group.txnResults().count(TxnResultCounts.Result.ABORTED);
-              return CompletableFuture.completedStage(OVERLOADED);
-            });
+        .thenCompose(isAdmitted -> {
+          if (isAdmitted) {
+            return start(plan, slot, hasMetLock);
+          }
+          group.txnResults().count(TxnResultCounts.Result.ABORTED);
+          return CompletableFuture.completedStage(OVERLOADED);
+        });
   }
 
   private CompletionStage<Outcome> start(
@@ -173,34 +171,31 @@ public final class TxnCoordinator implements Coordinator {
               undecided.remove(id);
               parallel.proceed(tenantId);
             })
-        .thenCompose(
-            reply -> {
-              Outcome outcome = Outcomes.of(reply);
-              if (!reply.hasRecord()) {
-                return CompletableFuture.completedStage(outcome);
-              }
-              Runnable cancel =
-                  group
-                      .clock()
-                      .timer()
-                      .after(RESOLVE_MS, () -> resolved.completeExceptionally(stillApplying()));
-              return resolved
-                  .whenComplete((outcomes, error) -> cancel.run())
-                  .thenApply(outcomes -> TxnResults.merge(reply.getRecord(), outcome, outcomes));
-            })
-        .whenComplete(
-            (outcome, error) -> {
-              resolver.forget(id);
-              boolean hasCommitted = outcome instanceof Outcome.Committed;
-              if (hasCommitted || prepares.work() > estimates.of(plan.operation())) {
-                estimates.correct(plan.operation(), prepares.work());
-              }
-              slot.release(hasCommitted);
-            })
-        .thenCompose(
-            outcome ->
-                prepares.orRepeated(
-                    outcome, leftMs -> attempt(plan, leftMs, hasMetLock || prepares.hasYielded())));
+        .thenCompose(reply -> {
+          Outcome outcome = Outcomes.of(reply);
+          if (!reply.hasRecord()) {
+            return CompletableFuture.completedStage(outcome);
+          }
+          Runnable cancel =
+              group
+                  .clock()
+                  .timer()
+                  .after(RESOLVE_MS, () -> resolved.completeExceptionally(stillApplying()));
+          return resolved
+              .whenComplete((outcomes, error) -> cancel.run())
+              .thenApply(outcomes -> TxnResults.merge(reply.getRecord(), outcome, outcomes));
+        })
+        .whenComplete((outcome, error) -> {
+          resolver.forget(id);
+          boolean hasCommitted = outcome instanceof Outcome.Committed;
+          if (hasCommitted || prepares.work() > estimates.of(plan.operation())) {
+            estimates.correct(plan.operation(), prepares.work());
+          }
+          slot.release(hasCommitted);
+        })
+        .thenCompose(outcome ->
+            prepares.orRepeated(
+                outcome, leftMs -> attempt(plan, leftMs, hasMetLock || prepares.hasYielded())));
   }
 
   /** Passes a transaction on to its home group, and repeats that while it was certainly not run. */
@@ -215,28 +210,27 @@ public final class TxnCoordinator implements Coordinator {
     return peers
         .call(call, waitMs + RESOLVE_MS)
         .thenApply(Outcomes::of)
-        .exceptionallyCompose(
-            failure -> {
-              QuorateException error = Failures.of(failure);
-              long leftMs =
-                  waitMs
-                      - RETRY_MS
-                      - TimeUnit.NANOSECONDS.toMillis(group.clock().nanoTime() - startNanos);
-              if (error.code() == ErrorCode.NODE_UNREACHABLE) {
-                throw ErrorCode.OUTCOME_UNKNOWN.error(error.detail(), error);
-              } else if (error.code() != ErrorCode.NOT_LEADER) {
-                throw error;
-              } else if (leftMs <= 0) {
-                throw ErrorCode.UNAVAILABLE.error(
-                    "the transaction did not reach a leader of its home group %s (%s); retry later"
-                        .formatted(plan.home(), error.detail()));
-              }
-              return group
-                  .clock()
-                  .timer()
-                  .delay(RETRY_MS)
-                  .thenCompose(due -> forward(plan, (int) leftMs));
-            });
+        .exceptionallyCompose(failure -> {
+          QuorateException error = Failures.of(failure);
+          long leftMs =
+              waitMs
+                  - RETRY_MS
+                  - TimeUnit.NANOSECONDS.toMillis(group.clock().nanoTime() - startNanos);
+          if (error.code() == ErrorCode.NODE_UNREACHABLE) {
+            throw ErrorCode.OUTCOME_UNKNOWN.error(error.detail(), error);
+          } else if (error.code() != ErrorCode.NOT_LEADER) {
+            throw error;
+          } else if (leftMs <= 0) {
+            throw ErrorCode.UNAVAILABLE.error(
+                "the transaction did not reach a leader of its home group %s (%s); retry later"
+                    .formatted(plan.home(), error.detail()));
+          }
+          return group
+              .clock()
+              .timer()
+              .delay(RETRY_MS)
+              .thenCompose(due -> forward(plan, (int) leftMs));
+        });
   }
 
   @Override

@@ -31,16 +31,13 @@ public interface TxnPeers {
     TxnCall.Builder call = TxnCall.newBuilder().setGroupId(groupId);
     call.getCommandBuilder().setTenantId(tenantId).getResolveBuilder().addAllAborts(ids);
     call(call.build(), DISCARD_TIMEOUT_MS)
-        .whenComplete(
-            (reply, error) -> {
-              if (error != null) {
-                LoggerFactory.getLogger(TxnPeers.class)
-                    .debug(
-                        "intents not discarded, the participant will inquire group={}",
-                        groupId,
-                        error);
-              }
-            });
+        .whenComplete((reply, error) -> {
+          if (error != null) {
+            LoggerFactory.getLogger(TxnPeers.class)
+                .debug(
+                    "intents not discarded, the participant will inquire group={}", groupId, error);
+          }
+        });
   }
 
   /**

@@ -60,11 +60,10 @@ final class TxnPlan {
     BitSet shards = whole.shards();
     shards.set(TenantRoute.HOME_SHARD);
     shards.stream()
-        .forEach(
-            shard ->
-                shardsByGroup
-                    .computeIfAbsent(tenant.groupOf(shard).groupId(), first -> new BitSet())
-                    .set(shard));
+        .forEach(shard ->
+            shardsByGroup
+                .computeIfAbsent(tenant.groupOf(shard).groupId(), first -> new BitSet())
+                .set(shard));
     this.participants =
         shardsByGroup.keySet().stream().filter(groupId -> !groupId.equals(home)).toList();
     this.mayStage =

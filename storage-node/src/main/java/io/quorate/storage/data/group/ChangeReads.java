@@ -30,16 +30,15 @@ record ChangeReads(
     } else if (asked.fromNow() || isAhead(asked)) {
       reads
           .linearizable(view -> ChangePages.present(view, asked))
-          .whenComplete(
-              (present, error) -> {
-                if (error instanceof QuorateException failure) {
-                  done.accept(new Reply.Failed<>(failure.code(), failure.detail()));
-                } else if (asked.fromNow() || !(present instanceof ReadResult.Changed)) {
-                  done.accept(Reply.of(present));
-                } else {
-                  enter(asked, done);
-                }
-              });
+          .whenComplete((present, error) -> {
+            if (error instanceof QuorateException failure) {
+              done.accept(new Reply.Failed<>(failure.code(), failure.detail()));
+            } else if (asked.fromNow() || !(present instanceof ReadResult.Changed)) {
+              done.accept(Reply.of(present));
+            } else {
+              enter(asked, done);
+            }
+          });
     } else {
       enter(asked, done);
     }

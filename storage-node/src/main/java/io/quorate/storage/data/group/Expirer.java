@@ -56,12 +56,11 @@ public final class Expirer implements AutoCloseable {
   }
 
   public void start() {
-    group.onPublished(
-        position -> {
-          if (group.machine().nextExpiryMs() != seenMs) {
-            look();
-          }
-        });
+    group.onPublished(position -> {
+      if (group.machine().nextExpiryMs() != seenMs) {
+        look();
+      }
+    });
     group.onLeadership(this::look);
     look();
   }
@@ -112,18 +111,17 @@ public final class Expirer implements AutoCloseable {
     Command step = new Command.Expire(upToMs, keys, group.hasAuthors());
     group
         .propose(step, work -> sharedStep = nextStep(keys, work))
-        .whenComplete(
-            (result, error) -> {
-              synchronized (this) {
-                isInFlight = false;
-              }
-              if (error == null) {
-                look();
-              } else {
-                LOG.debug("group {}: {} was not applied", group.groupId(), step, error);
-                retry();
-              }
-            });
+        .whenComplete((result, error) -> {
+          synchronized (this) {
+            isInFlight = false;
+          }
+          if (error == null) {
+            look();
+          } else {
+            LOG.debug("group {}: {} was not applied", group.groupId(), step, error);
+            retry();
+          }
+        });
   }
 
   /** The keys that take about one turn, and at most twice those of the last step. */

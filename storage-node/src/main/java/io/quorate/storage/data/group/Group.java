@@ -407,13 +407,12 @@ public final class Group implements AutoCloseable {
         last == null ? machine.position().revision() > 0 : last.isAheadOf(clock.wallMs());
     if (isDue && clock.isLeading() && isMarking.compareAndSet(false, true)) {
       propose(new Command.CatalogUpdate(List.of(), List.of()))
-          .whenComplete(
-              (result, error) -> {
-                isMarking.set(false);
-                if (error != null) {
-                  LOG.debug("time mark not written, retrying group={}", groupId(), error);
-                }
-              });
+          .whenComplete((result, error) -> {
+            isMarking.set(false);
+            if (error != null) {
+              LOG.debug("time mark not written, retrying group={}", groupId(), error);
+            }
+          });
     }
   }
 
@@ -432,19 +431,18 @@ public final class Group implements AutoCloseable {
   public CompletionStage<Position> compact(long revision) {
     return reads
         .linearizable(StateView::position)
-        .thenCompose(
-            present -> {
-              Outcome.Refused refused = fence.get();
-              if (refused != null) {
-                throw Refusals.of(refused);
-              }
-              // Revisions are unsigned in frames: a negative one is in the future.
-              if (Long.compareUnsigned(revision, present.revision()) > 0) {
-                throw Refusals.of(ChangePages.inFuture(revision, present));
-              }
-              long wanted = revision == 0 ? present.revision() : revision;
-              return propose(new Command.Compact(wanted)).thenApply(done -> compactedTo(wanted));
-            });
+        .thenCompose(present -> {
+          Outcome.Refused refused = fence.get();
+          if (refused != null) {
+            throw Refusals.of(refused);
+          }
+          // Revisions are unsigned in frames: a negative one is in the future.
+          if (Long.compareUnsigned(revision, present.revision()) > 0) {
+            throw Refusals.of(ChangePages.inFuture(revision, present));
+          }
+          long wanted = revision == 0 ? present.revision() : revision;
+          return propose(new Command.Compact(wanted)).thenApply(done -> compactedTo(wanted));
+        });
   }
 
   private Position compactedTo(long wanted) {

@@ -42,9 +42,8 @@ record HistoryShares(SortedMap<Long, HistoryUsage> usage, CompactRevisions compa
   long bytesKeptBy(HistoryHold hold) {
     return usage.entrySet().stream()
         .filter(used -> hold.keyspaces().test(used.getKey()))
-        .mapToLong(
-            used ->
-                used.getValue().bytesAfter(Math.max(hold.revision(), compact.of(used.getKey()))))
+        .mapToLong(used ->
+            used.getValue().bytesAfter(Math.max(hold.revision(), compact.of(used.getKey()))))
         .sum();
   }
 
@@ -73,17 +72,15 @@ record HistoryShares(SortedMap<Long, HistoryUsage> usage, CompactRevisions compa
     }
     long sharedBytes = Math.min(sharedLimit, shared.bytesAfter(compact.group()));
     long cap = HistoryBudget.cap(separate.values(), limitBytes - sharedBytes);
-    usage.forEach(
-        (keyspace, used) -> {
-          if (separate.getOrDefault(keyspace, 0L) > cap) {
-            long revision =
-                HistoryHold.limit(
-                    holds, keyspace, Math.min(maxRevision, used.compactRevisionFor(cap)));
-            if (revision > compact.of(keyspace)) {
-              commands.add(new CompactKeyspace(keyspace, revision));
-            }
-          }
-        });
+    usage.forEach((keyspace, used) -> {
+      if (separate.getOrDefault(keyspace, 0L) > cap) {
+        long revision =
+            HistoryHold.limit(holds, keyspace, Math.min(maxRevision, used.compactRevisionFor(cap)));
+        if (revision > compact.of(keyspace)) {
+          commands.add(new CompactKeyspace(keyspace, revision));
+        }
+      }
+    });
     return commands;
   }
 }

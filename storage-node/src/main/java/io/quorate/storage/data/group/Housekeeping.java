@@ -264,14 +264,13 @@ public final class Housekeeping implements AutoCloseable {
     inFlight.incrementAndGet();
     group
         .propose(command)
-        .whenComplete(
-            (result, error) -> {
-              inFlight.decrementAndGet();
-              if (error != null) {
-                // The next tick retries if it is still needed.
-                LOG.debug("group {}: {} was not applied", group.groupId(), command, error);
-              }
-            });
+        .whenComplete((result, error) -> {
+          inFlight.decrementAndGet();
+          if (error != null) {
+            // The next tick retries if it is still needed.
+            LOG.debug("group {}: {} was not applied", group.groupId(), command, error);
+          }
+        });
   }
 
   @Override

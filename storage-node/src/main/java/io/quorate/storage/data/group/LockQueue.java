@@ -124,14 +124,13 @@ public final class LockQueue {
         ticket.turn.isDone() ? () -> {} : timer.after(waitMs, () -> ticket.turn.complete(false));
     return ticket
         .turn
-        .thenCompose(
-            hasTurn -> {
-              cancel.run();
-              return hasTurn
-                  ? work.get()
-                  : CompletableFuture.<T>failedStage(
-                      Refusals.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
-            })
+        .thenCompose(hasTurn -> {
+          cancel.run();
+          return hasTurn
+              ? work.get()
+              : CompletableFuture.<T>failedStage(
+                  Refusals.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
+        })
         .whenComplete((result, error) -> ticket.leave());
   }
 
@@ -267,12 +266,11 @@ public final class LockQueue {
 
   private void release(IntPredicate ofTenant, Predicate<Ticket> mayProceed) {
     synchronized (this) {
-      queues.forEach(
-          (tenantId, queue) -> {
-            if (ofTenant.test(tenantId)) {
-              queue.waiting.removeIf(ticket -> mayProceed.test(ticket) && due.add(ticket));
-            }
-          });
+      queues.forEach((tenantId, queue) -> {
+        if (ofTenant.test(tenantId)) {
+          queue.waiting.removeIf(ticket -> mayProceed.test(ticket) && due.add(ticket));
+        }
+      });
       // Work that fails at once leaves within its turn, and a recursion could exhaust the stack.
       if (isGivingTurns || due.isEmpty()) {
         return;

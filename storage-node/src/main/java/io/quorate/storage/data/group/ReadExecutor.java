@@ -260,14 +260,13 @@ final class ReadExecutor {
     return found
         .<ReadResult>map(
             point -> new ReadResult.PastRevision(point.revision(), point.reachedMs(), nowMs))
-        .orElseGet(
-            () ->
-                refused(
-                    ErrorCode.REVISION_COMPACTED,
-                    "can't read at that time: the history was compacted, the group did not record"
-                        + " times yet (it was new, or not all nodes were upgraded), or its leader's"
-                        + " clock has gone back since; use a shorter"
-                        + " 'before'"));
+        .orElseGet(() ->
+            refused(
+                ErrorCode.REVISION_COMPACTED,
+                "can't read at that time: the history was compacted, the group did not record"
+                    + " times yet (it was new, or not all nodes were upgraded), or its leader's"
+                    + " clock has gone back since; use a shorter"
+                    + " 'before'"));
   }
 
   private ReadResult get(

@@ -88,22 +88,20 @@ final class StepPacer {
             ? urgentPermit(part.tenantId(), estimate, DECIDE_PATIENCE_MS).thenApply(Optional::of)
             : permit(part.tenantId(), estimate, patienceMs);
     return granted
-        .thenCompose(
-            permit ->
-                permit.isEmpty()
-                    ? CompletableFuture.completedStage(OVERLOADED)
-                    : run(step, estimate, permit.get()))
-        .thenApply(
-            reply -> {
-              // A part that was rejected unread says nothing about the next one.
-              if (reply.hasVote() || reply.hasRecord() || reply.getWork() > estimate) {
-                work.estimates().correct(part, reply.getWork());
-              }
-              if (reply.hasVote() && !step.step().getPrepare().hasStage()) {
-                remember(step.step().getPrepare().getId(), part, reply);
-              }
-              return reply;
-            });
+        .thenCompose(permit ->
+            permit.isEmpty()
+                ? CompletableFuture.completedStage(OVERLOADED)
+                : run(step, estimate, permit.get()))
+        .thenApply(reply -> {
+          // A part that was rejected unread says nothing about the next one.
+          if (reply.hasVote() || reply.hasRecord() || reply.getWork() > estimate) {
+            work.estimates().correct(part, reply.getWork());
+          }
+          if (reply.hasVote() && !step.step().getPrepare().hasStage()) {
+            remember(step.step().getPrepare().getId(), part, reply);
+          }
+          return reply;
+        });
   }
 
   /** Applies the first commits. The home group resends those for which it gets no outcome. */
@@ -163,11 +161,10 @@ final class StepPacer {
     return log.propose(
             step, estimate, units -> worked.set(Math.max(units, step.step().getSerializedSize())))
         .whenComplete((result, error) -> permit.release(worked.get()))
-        .thenApply(
-            result -> {
-              TxnReply reply = ((CommandResult.Stepped) result).reply();
-              return step.part() == null ? reply : reply.toBuilder().setWork(worked.get()).build();
-            });
+        .thenApply(result -> {
+          TxnReply reply = ((CommandResult.Stepped) result).reply();
+          return step.part() == null ? reply : reply.toBuilder().setWork(worked.get()).build();
+        });
   }
 
   /** A resolve reads what its prepare has read, and also writes. */

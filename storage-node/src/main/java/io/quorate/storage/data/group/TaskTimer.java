@@ -16,12 +16,11 @@ public interface TaskTimer {
         var unused =
             isDue
                 .completeOnTimeout(true, delayMs, TimeUnit.MILLISECONDS)
-                .thenAccept(
-                    due -> {
-                      if (due) {
-                        task.run();
-                      }
-                    });
+                .thenAccept(due -> {
+                  if (due) {
+                    task.run();
+                  }
+                });
         return () -> isDue.complete(false);
       };
 

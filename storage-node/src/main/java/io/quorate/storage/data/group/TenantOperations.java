@@ -149,20 +149,19 @@ public final class TenantOperations {
     long nowNanos = nanoTime.getAsLong();
     double seconds = (nowNanos - readNanos) / 1e9;
     readNanos = nowNanos;
-    counts.forEach(
-        (tenantId, count) -> {
-          Rate last = rates.getOrDefault(tenantId, Rate.NONE);
-          rates.put(
-              tenantId,
-              new Rate(
-                  average(last.reads(), count.reads(), seconds),
-                  average(last.writesOfOneShard(), count.writesOfOneShard(), seconds),
-                  average(last.spanningWrites(), count.spanningWrites(), seconds),
-                  average(last.background(), count.background(), seconds),
-                  average(last.work(), count.work(), seconds),
-                  average(last.jobWork(), count.jobWork(), seconds),
-                  average(last.waitNanos(), count.waitNanos(), seconds)));
-        });
+    counts.forEach((tenantId, count) -> {
+      Rate last = rates.getOrDefault(tenantId, Rate.NONE);
+      rates.put(
+          tenantId,
+          new Rate(
+              average(last.reads(), count.reads(), seconds),
+              average(last.writesOfOneShard(), count.writesOfOneShard(), seconds),
+              average(last.spanningWrites(), count.spanningWrites(), seconds),
+              average(last.background(), count.background(), seconds),
+              average(last.work(), count.work(), seconds),
+              average(last.jobWork(), count.jobWork(), seconds),
+              average(last.waitNanos(), count.waitNanos(), seconds)));
+    });
     rates.values().removeIf(rate -> rate.all() < DROPPED && rate.work() < DROPPED * Work.OPERATION);
     counts.keySet().retainAll(rates.keySet());
     return Map.copyOf(rates);

@@ -64,14 +64,13 @@ record Timeline(StateView view) {
   /** As {@link #at}, and the stamps of a tenant's changes decide within the time's slot. */
   Optional<Point> exactlyAt(int tenantId, long timeMs, long nowMs) {
     return at(timeMs, nowMs)
-        .map(
-            point -> {
-              if (point.reachedMs() == timeMs) {
-                return point;
-              }
-              long endOfSlot = at(TimeMark.endOfSlot(timeMs), nowMs).orElseThrow().revision();
-              return new Point(lastChange(tenantId, timeMs, point.revision(), endOfSlot), timeMs);
-            });
+        .map(point -> {
+          if (point.reachedMs() == timeMs) {
+            return point;
+          }
+          long endOfSlot = at(TimeMark.endOfSlot(timeMs), nowMs).orElseThrow().revision();
+          return new Point(lastChange(tenantId, timeMs, point.revision(), endOfSlot), timeMs);
+        });
   }
 
   private long lastChange(int tenantId, long timeMs, long after, long upTo) {

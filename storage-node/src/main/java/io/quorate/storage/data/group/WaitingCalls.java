@@ -179,19 +179,17 @@ public record WaitingCalls(Group group, int waitMs, long arrivedNanos) {
                   send.accept(locked, again::complete);
                   return again;
                 })
-            .exceptionally(
-                error ->
-                    new Reply.Results<>(
-                        Collections.nCopies(
-                            locked.size(), access.refused().apply(Failures.of(error).code()))))
-            .thenAccept(
-                second ->
-                    group
-                        .replies(done)
-                        .accept(
-                            locked.size() == results.size()
-                                ? second
-                                : merged(results, indexes, second, access)));
+            .exceptionally(error ->
+                new Reply.Results<>(
+                    Collections.nCopies(
+                        locked.size(), access.refused().apply(Failures.of(error).code()))))
+            .thenAccept(second ->
+                group
+                    .replies(done)
+                    .accept(
+                        locked.size() == results.size()
+                            ? second
+                            : merged(results, indexes, second, access)));
   }
 
   private static LockWait union(List<LockWait> each) {

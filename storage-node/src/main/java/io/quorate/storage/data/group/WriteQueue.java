@@ -184,12 +184,11 @@ final class WriteQueue {
   /** Assigns a start tag. Internal commands have no tenant and go next. */
   private void place(QueuedCommands pending) {
     long[] start = {Long.MAX_VALUE};
-    pending.costs(
-        (tenantId, cost) -> {
-          long begin = Math.max(served, finishTags.getOrDefault(tenantId, 0L));
-          finishTags.put(tenantId, begin + cost);
-          start[0] = Math.min(start[0], begin);
-        });
+    pending.costs((tenantId, cost) -> {
+      long begin = Math.max(served, finishTags.getOrDefault(tenantId, 0L));
+      finishTags.put(tenantId, begin + cost);
+      start[0] = Math.min(start[0], begin);
+    });
     places.add(new Ticket(start[0] == Long.MAX_VALUE ? served : start[0], number++, pending));
   }
 

@@ -110,10 +110,9 @@ public final class ClusterUsage {
     transfers.values().forEach(transfer -> changed.add(transfer.move().getTenantId()));
     transfers
         .values()
-        .removeIf(
-            transfer ->
-                !isAwaited(transfer.move().getSource(), transfer, nowMs)
-                    && !isAwaited(transfer.move().getTarget(), transfer, nowMs));
+        .removeIf(transfer ->
+            !isAwaited(transfer.move().getSource(), transfer, nowMs)
+                && !isAwaited(transfer.move().getTarget(), transfer, nowMs));
   }
 
   /**

@@ -72,10 +72,9 @@ public final class IncrementSchedule {
         group
             .replica()
             .snapshot()
-            .exceptionally(
-                error -> {
-                  LOG.warn("group {}: no full snapshot: {}", group.groupId(), error.getMessage());
-                  return null;
-                });
+            .exceptionally(error -> {
+              LOG.warn("group {}: no full snapshot: {}", group.groupId(), error.getMessage());
+              return null;
+            });
   }
 }

@@ -31,11 +31,10 @@ public final class LeadershipHandover {
         replicas
             .led()
             .map(Group::replica)
-            .flatMap(
-                leader ->
-                    successor(leader, any -> true)
-                        .map(id -> leader.transferLeadership(id, Cause.SHUTDOWN))
-                        .stream())
+            .flatMap(leader ->
+                successor(leader, any -> true)
+                    .map(id -> leader.transferLeadership(id, Cause.SHUTDOWN))
+                    .stream())
             .map(CompletionStage::toCompletableFuture)
             .toList();
     if (transfers.isEmpty()) {

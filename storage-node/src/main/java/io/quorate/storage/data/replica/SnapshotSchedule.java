@@ -42,12 +42,11 @@ public final class SnapshotSchedule {
       var unused =
           archives
               .create(replica)
-              .whenComplete(
-                  (done, error) -> {
-                    if (error != null) {
-                      LOG.warn("scheduled snapshot failed group={}", groupId, error);
-                    }
-                  });
+              .whenComplete((done, error) -> {
+                if (error != null) {
+                  LOG.warn("scheduled snapshot failed group={}", groupId, error);
+                }
+              });
     }
   }
 

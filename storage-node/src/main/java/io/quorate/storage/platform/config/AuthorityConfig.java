@@ -42,12 +42,11 @@ public record AuthorityConfig(
     Map<String, String> shared = new TreeMap<>();
     Stream.concat(Settings.OF_ALL.stream(), schema.stream())
         .filter(setting -> SharedFile.isSettingOfNodes(setting.name()))
-        .forEach(
-            setting ->
-                settings
-                    .text(setting.name())
-                    .filter(text -> !text.equals(setting.initial()))
-                    .ifPresent(text -> shared.put(setting.name(), text)));
+        .forEach(setting ->
+            settings
+                .text(setting.name())
+                .filter(text -> !text.equals(setting.initial()))
+                .ifPresent(text -> shared.put(setting.name(), text)));
     shared.computeIfPresent("backup.directory", (key, text) -> settings.path(key).toString());
     if (shared.containsKey("cluster.master_key_command")
         || shared.containsKey("cluster.master_key")) {

@@ -39,13 +39,11 @@ public final class SharedSettings {
     ofAutopilot(config).forEach((name, value) -> settings.put(name, Long.toString(value)));
     config
         .authority()
-        .ifPresent(
-            authority -> {
-              settings.put(
-                  "authority.certificate_lifetime_ms", Long.toString(authority.lifetimeMs()));
-              settings.put(
-                  "authority.gateway_hosts", new TreeSet<>(authority.gatewayHosts()).toString());
-            });
+        .ifPresent(authority -> {
+          settings.put("authority.certificate_lifetime_ms", Long.toString(authority.lifetimeMs()));
+          settings.put(
+              "authority.gateway_hosts", new TreeSet<>(authority.gatewayHosts()).toString());
+        });
     return settings;
   }
 

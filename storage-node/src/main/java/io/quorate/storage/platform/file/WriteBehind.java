@@ -45,13 +45,12 @@ public final class WriteBehind {
    * disk can't keep up, the oldest steps are left to the kernel.
    */
   public void add(Runnable sync) {
-    thread.execute(
-        () -> {
-          try {
-            sync.run();
-          } catch (UncheckedIOException e) {
-            LOG.error("a part of a file was not written to disk", e);
-          }
-        });
+    thread.execute(() -> {
+      try {
+        sync.run();
+      } catch (UncheckedIOException e) {
+        LOG.error("a part of a file was not written to disk", e);
+      }
+    });
   }
 }

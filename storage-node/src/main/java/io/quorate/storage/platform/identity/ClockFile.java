@@ -41,10 +41,8 @@ public final class ClockFile {
     try {
       return LINE.matcher(new String(Files.readAllBytes(file), UTF_8))
           .results()
-          .map(
-              line ->
-                  new ClusterClock.Saved(
-                      Long.parseLong(line.group(1)), Long.parseLong(line.group(2))))
+          .map(line ->
+              new ClusterClock.Saved(Long.parseLong(line.group(1)), Long.parseLong(line.group(2))))
           .toList();
     } catch (IOException e) {
       LOG.warn("time of the previous run not read file={} error={}", file, e.toString());

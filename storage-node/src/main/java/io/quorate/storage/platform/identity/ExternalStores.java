@@ -63,13 +63,10 @@ record ExternalStores(Path path, String incarnation, FileChannel lock) implement
           "node.store_dir is on the data directory's file system, check its mount path={}", path);
     }
     return tryLock(path, data.identity().incarnation())
-        .orElseThrow(
-            () ->
-                ConfigException.unavailable(
-                    "node.store_dir: "
-                        + path
-                        + " is in use by another node; give each node its own",
-                    null));
+        .orElseThrow(() ->
+            ConfigException.unavailable(
+                "node.store_dir: " + path + " is in use by another node; give each node its own",
+                null));
   }
 
   /** Such stores are not this node's to delete, and would keep their data and space unnoticed. */

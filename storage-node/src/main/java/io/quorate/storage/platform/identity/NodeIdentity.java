@@ -117,11 +117,10 @@ public record NodeIdentity(
     Map<String, Long> lost = removalsLostBy(view);
     next.removedGroups
         .entrySet()
-        .removeIf(
-            one ->
-                one.getValue() < view.getEpoch()
-                    && !last.contains(one.getKey())
-                    && !lost.containsKey(one.getKey()));
+        .removeIf(one ->
+            one.getValue() < view.getEpoch()
+                && !last.contains(one.getKey())
+                && !lost.containsKey(one.getKey()));
     last.forEach(groupId -> next.removedGroups.putIfAbsent(groupId, view.getEpoch()));
     next.deletedTerms.keySet().removeAll(last);
     return next;

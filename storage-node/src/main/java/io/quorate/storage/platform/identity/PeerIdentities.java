@@ -116,12 +116,11 @@ public final class PeerIdentities {
   public Map<String, String> firstSeen() {
     Known now = known;
     Map<String, String> all = new TreeMap<>();
-    firstSeen.forEach(
-        (nodeId, seen) -> {
-          if (seen.mayBeOf(now.clusterId())) {
-            all.put(nodeId, seen.incarnation());
-          }
-        });
+    firstSeen.forEach((nodeId, seen) -> {
+      if (seen.mayBeOf(now.clusterId())) {
+        all.put(nodeId, seen.incarnation());
+      }
+    });
     all.putAll(now.incarnations());
     return all;
   }

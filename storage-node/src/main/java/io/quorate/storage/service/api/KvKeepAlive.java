@@ -32,11 +32,10 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
 
   @Override
   public void openStream() {
-    grpc.endHandler(
-        ignored -> {
-          hasCallerEnded = true;
-          endIfDone();
-        });
+    grpc.endHandler(ignored -> {
+      hasCallerEnded = true;
+      endIfDone();
+    });
     super.openStream();
   }
 

@@ -84,11 +84,10 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
         .setTimer(
             delayMs,
             due ->
-                attempt(
-                    () -> {
-                      session = session.rerouted().get();
-                      step.run();
-                    }));
+                attempt(() -> {
+                  session = session.rerouted().get();
+                  step.run();
+                }));
   }
 
   /** Reads from a group, and handles the reply on this stream's event loop. */
@@ -100,11 +99,10 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
             new ReadFrames.Request(groupId, stale, List.of(operation)),
             reply -> {
               Reply<ReadResult> admitted = session.memory().admit(reply);
-              context.runOnContext(
-                  ignored -> {
-                    pageBytes.merge(groupId, CallMemory.bytesOf(admitted), Long::sum);
-                    attempt(() -> step.accept(admitted));
-                  });
+              context.runOnContext(ignored -> {
+                pageBytes.merge(groupId, CallMemory.bytesOf(admitted), Long::sum);
+                attempt(() -> step.accept(admitted));
+              });
             });
   }
 }

@@ -42,9 +42,8 @@ record LocalGroups(Leaders leaders) {
   private void requireOneLeader(List<String> groupIds) {
     long knownLeaders =
         groupIds.stream()
-            .flatMap(
-                id ->
-                    leaders.groups().serving(id).map(group -> group.replica().leaderId()).stream())
+            .flatMap(id ->
+                leaders.groups().serving(id).map(group -> group.replica().leaderId()).stream())
             .distinct()
             .count();
     if (knownLeaders > 1) {

@@ -29,12 +29,11 @@ public final class ReflectionService implements Service {
 
     @Override
     public void openStream() {
-      grpc.endHandler(
-          ignored -> {
-            if (end()) {
-              grpc.response().end();
-            }
-          });
+      grpc.endHandler(ignored -> {
+        if (end()) {
+          grpc.response().end();
+        }
+      });
       super.openStream();
     }
 

@@ -35,10 +35,9 @@ public record AutopilotService(
     ObservedCluster observed =
         observation
             .get()
-            .orElseThrow(
-                () ->
-                    ErrorCode.UNAVAILABLE.error(
-                        "the controller has not observed the nodes yet; retry in a few seconds"));
+            .orElseThrow(() ->
+                ErrorCode.UNAVAILABLE.error(
+                    "the controller has not observed the nodes yet; retry in a few seconds"));
     return AutopilotReply.newBuilder()
         .setState(
             Autopilot.of(observed).next(view, observed).reason()

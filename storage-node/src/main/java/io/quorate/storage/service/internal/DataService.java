@@ -79,18 +79,17 @@ public final class DataService implements Service {
   private void write(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
     PendingReply<Outcome> pending =
         new PendingReply<>(writes, format, out, format.outcomeWriter(), 256);
-    pending.run(
-        () -> {
-          int patienceMs = WriteFrames.readPatience(frame);
-          WriteFrames.Request request = WriteFrames.readRequest(frame);
-          Group group = serving(request.groupId());
-          pending.began(group, request.operations().size());
-          if (request.waitMs() == 0) {
-            group.write(request.operations(), patienceMs, pending);
-          } else {
-            new WaitingCalls(group, request.waitMs()).write(request.operations(), pending);
-          }
-        });
+    pending.run(() -> {
+      int patienceMs = WriteFrames.readPatience(frame);
+      WriteFrames.Request request = WriteFrames.readRequest(frame);
+      Group group = serving(request.groupId());
+      pending.began(group, request.operations().size());
+      if (request.waitMs() == 0) {
+        group.write(request.operations(), patienceMs, pending);
+      } else {
+        new WaitingCalls(group, request.waitMs()).write(request.operations(), pending);
+      }
+    });
   }
 
   private void read(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
@@ -102,26 +101,25 @@ public final class DataService implements Service {
   }
 
   private void read(ByteReader frame, PendingReply<ReadResult> pending) {
-    pending.run(
-        () -> {
-          int patienceMs = WriteFrames.readPatience(frame);
-          ReadFrames.Request request = ReadFrames.readRequest(frame);
-          if (request.withAuthors()) {
-            pending.writer = ReadFrames::writeReplyWithAuthors;
-          }
-          if (pending.meters == watches
-              && !(request.operations().size() == 1
-                  && request.operations().get(0) instanceof ReadOperation.Changes)) {
-            throw new MalformedException("a watch frame asks for changes, once");
-          }
-          Group group = serving(request.groupId());
-          pending.began(group, request.operations().size());
-          if (request.waitMs() == 0) {
-            group.read(request, patienceMs, pending);
-          } else {
-            new WaitingCalls(group, request.waitMs()).read(request, pending);
-          }
-        });
+    pending.run(() -> {
+      int patienceMs = WriteFrames.readPatience(frame);
+      ReadFrames.Request request = ReadFrames.readRequest(frame);
+      if (request.withAuthors()) {
+        pending.writer = ReadFrames::writeReplyWithAuthors;
+      }
+      if (pending.meters == watches
+          && !(request.operations().size() == 1
+              && request.operations().get(0) instanceof ReadOperation.Changes)) {
+        throw new MalformedException("a watch frame asks for changes, once");
+      }
+      Group group = serving(request.groupId());
+      pending.began(group, request.operations().size());
+      if (request.waitMs() == 0) {
+        group.read(request, patienceMs, pending);
+      } else {
+        new WaitingCalls(group, request.waitMs()).read(request, pending);
+      }
+    });
   }
 
   private Group serving(String groupId) {

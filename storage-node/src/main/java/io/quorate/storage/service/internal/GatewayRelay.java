@@ -79,18 +79,16 @@ public final class GatewayRelay {
     gateways.put(gatewayId, new Seen(report.getGatewayName(), monotonicMs.getAsLong()));
     report
         .getSettingsReportsMap()
-        .forEach(
-            (id, result) ->
-                Optional.ofNullable(pending.get(id))
-                    .ifPresent(forwarded -> forwarded.reports().put(gatewayId, result)));
+        .forEach((id, result) ->
+            Optional.ofNullable(pending.get(id))
+                .ifPresent(forwarded -> forwarded.reports().put(gatewayId, result)));
     advance();
     Map<String, SettingsRequest> requests = new HashMap<>();
-    pending.forEach(
-        (id, forwarded) -> {
-          if (forwarded.awaited().containsKey(gatewayId)) {
-            requests.put(id, forwarded.request());
-          }
-        });
+    pending.forEach((id, forwarded) -> {
+      if (forwarded.awaited().containsKey(gatewayId)) {
+        requests.put(id, forwarded.request());
+      }
+    });
     return requests;
   }
 
@@ -111,9 +109,8 @@ public final class GatewayRelay {
     boolean mayGetMore =
         nowMs < settledAtMs
             || awaited.entrySet().stream()
-                .anyMatch(
-                    gateway ->
-                        gateways.containsKey(gateway.getKey()) && !gateway.getValue().isEmpty());
+                .anyMatch(gateway ->
+                    gateways.containsKey(gateway.getKey()) && !gateway.getValue().isEmpty());
     if (mayGetMore && nowMs - forwarded.sinceMs() < DEADLINE_MS) {
       return false;
     }
@@ -126,14 +123,13 @@ public final class GatewayRelay {
     }
     GatewayReports.Builder all =
         GatewayReports.newBuilder().addAllReports(forwarded.reports().values());
-    awaited.forEach(
-        (id, name) -> {
-          if (name.isEmpty()) {
-            all.addReportsBuilder().setGatewayName(id).setUnreachable("it runs an earlier release");
-          } else if (!wasRestarted(id, name)) {
-            all.addReportsBuilder().setGatewayName(name).setUnreachable("it did not respond");
-          }
-        });
+    awaited.forEach((id, name) -> {
+      if (name.isEmpty()) {
+        all.addReportsBuilder().setGatewayName(id).setUnreachable("it runs an earlier release");
+      } else if (!wasRestarted(id, name)) {
+        all.addReportsBuilder().setGatewayName(name).setUnreachable("it did not respond");
+      }
+    });
     forwarded.result().complete(all.build());
     return true;
   }

@@ -110,12 +110,11 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives, Leade
   private CompletionStage<CompactResponse> compact(CompactRequest request) {
     return requireLeading(request.getGroupId())
         .compact(request.getRevision())
-        .thenApply(
-            position ->
-                CompactResponse.newBuilder()
-                    .setRevision(position.revision())
-                    .setCompactRevision(position.compactRevision())
-                    .build());
+        .thenApply(position ->
+            CompactResponse.newBuilder()
+                .setRevision(position.revision())
+                .setCompactRevision(position.compactRevision())
+                .build());
   }
 
   private ListSnapshotsResponse listSnapshots(ListSnapshotsRequest request) {

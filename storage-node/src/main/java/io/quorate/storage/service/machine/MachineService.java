@@ -287,12 +287,11 @@ public final class MachineService implements Service {
   private MachineChanged decide(CatalogChange change) {
     return leader
         .apply(change)
-        .exceptionallyCompose(
-            failure ->
-                GrpcFailure.unwrap(failure) instanceof QuorateException rejection
-                        && !rejection.code().isTransient()
-                    ? CompletableFuture.failedStage(failure)
-                    : leader.apply(change))
+        .exceptionallyCompose(failure ->
+            GrpcFailure.unwrap(failure) instanceof QuorateException rejection
+                    && !rejection.code().isTransient()
+                ? CompletableFuture.failedStage(failure)
+                : leader.apply(change))
         .toCompletableFuture()
         .join()
         .getMachine();

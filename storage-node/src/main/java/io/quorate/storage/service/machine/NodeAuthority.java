@@ -82,12 +82,11 @@ public final class NodeAuthority {
     AuthorityConfig own = config();
     SharedConfiguration.Builder shared = SharedConfiguration.newBuilder();
     own.settings()
-        .forEach(
-            (key, value) -> {
-              if (hasNode || SharedFile.isSettingOfGateways(key)) {
-                shared.putSettings(key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (hasNode || SharedFile.isSettingOfGateways(key)) {
+            shared.putSettings(key, value);
+          }
+        });
     own.files().keySet().stream()
         .filter(file -> hasNode || file.isForGateways())
         .forEach(file -> shared.putFiles(file.fileName(), own.text(file)));
@@ -142,12 +141,11 @@ public final class NodeAuthority {
         config.get().authority().map(AuthorityConfig::gatewayHosts).orElse(List.of());
     next.authority()
         .filter(wanted -> !known.containsAll(wanted.gatewayHosts()))
-        .ifPresent(
-            wanted ->
-                checkGatewayHosts(
-                    MachineAuthority.parse(
-                        wanted.text(SharedFile.AUTHORITIES), wanted.text(SharedFile.AUTHORITY_KEY)),
-                    wanted));
+        .ifPresent(wanted ->
+            checkGatewayHosts(
+                MachineAuthority.parse(
+                    wanted.text(SharedFile.AUTHORITIES), wanted.text(SharedFile.AUTHORITY_KEY)),
+                wanted));
   }
 
   private void checkGatewayHosts(MachineAuthority signer, AuthorityConfig wanted) {
@@ -170,21 +168,19 @@ public final class NodeAuthority {
       checkGatewayHosts(current(), config());
       return led.map(ClusterRecord::getRecoveryFingerprint)
           .filter(saved -> !saved.equals(fingerprint))
-          .map(
-              saved ->
-                  Findings.warning(
-                      "recovery_file_outdated",
-                      saved.isEmpty()
-                          ? "No recovery file of this cluster was saved."
-                          : "The recovery file is out of date: a key, the authority, the gateways' names or the backup store has changed.",
-                      "On a machine with a node, run quorate machine recovery-file FILE"
-                          + (current().chain().quorateRoot().isPresent()
-                              ? " --root-from EARLIER-FILE"
-                              : "")
-                          + ", and keep that file elsewhere."))
-          .or(
-              () ->
-                  led.isPresent() ? endsSoon(current().chain(), Instant.now()) : Optional.empty());
+          .map(saved ->
+              Findings.warning(
+                  "recovery_file_outdated",
+                  saved.isEmpty()
+                      ? "No recovery file of this cluster was saved."
+                      : "The recovery file is out of date: a key, the authority, the gateways' names or the backup store has changed.",
+                  "On a machine with a node, run quorate machine recovery-file FILE"
+                      + (current().chain().quorateRoot().isPresent()
+                          ? " --root-from EARLIER-FILE"
+                          : "")
+                      + ", and keep that file elsewhere."))
+          .or(() ->
+              led.isPresent() ? endsSoon(current().chain(), Instant.now()) : Optional.empty());
     } catch (ConfigException e) {
       return Optional.of(
           Findings.warning(

@@ -56,11 +56,10 @@ public final class HistoryMetrics implements AutoCloseable {
         what,
         report ->
             report.tenants().stream()
-                .<MultiGauge.Row<?>>map(
-                    tenant ->
-                        MultiGauge.Row.of(
-                            Tags.of("tenant_id", Integer.toString(tenant.tenantId())),
-                            () -> valueOf(tenant.tenantId(), value)))
+                .<MultiGauge.Row<?>>map(tenant ->
+                    MultiGauge.Row.of(
+                        Tags.of("tenant_id", Integer.toString(tenant.tenantId())),
+                        () -> valueOf(tenant.tenantId(), value)))
                 .toList());
   }
 

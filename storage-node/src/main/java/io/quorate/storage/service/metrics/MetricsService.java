@@ -151,16 +151,15 @@ public final class MetricsService implements Service {
     Map<String, MetricsSample> samples = new ConcurrentHashMap<>(Map.of(nodeId, current()));
     CompletableFuture<?>[] calls =
         others.stream()
-            .map(
-                id ->
-                    peers
-                        .call(
-                            id,
-                            Methods.NODE_SAMPLE_METRICS,
-                            SampleRequest.getDefaultInstance(),
-                            TIMEOUT_MS)
-                        .thenAccept(sample -> samples.put(id, sample))
-                        .toCompletableFuture())
+            .map(id ->
+                peers
+                    .call(
+                        id,
+                        Methods.NODE_SAMPLE_METRICS,
+                        SampleRequest.getDefaultInstance(),
+                        TIMEOUT_MS)
+                    .thenAccept(sample -> samples.put(id, sample))
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     Runnable record =
         new RepeatedTask(
@@ -191,13 +190,10 @@ public final class MetricsService implements Service {
         peers
             .call(member, Methods.NODE_BACKFILL_METRICS, history.inventory(), TIMEOUT_MS)
             .thenAcceptAsync(history::backfill, scheduler)
-            .exceptionally(
-                failure -> {
-                  LOG.debug(
-                      "metrics backfill failed, retrying at the next step node={}",
-                      member,
-                      failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              LOG.debug(
+                  "metrics backfill failed, retrying at the next step node={}", member, failure);
+              return null;
+            });
   }
 }

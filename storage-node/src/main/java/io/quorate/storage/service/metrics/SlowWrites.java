@@ -170,22 +170,21 @@ public final class SlowWrites implements EntryObserver {
   private void report(String groupId, int operations, long bytes, long ms, Waits waits) {
     Cause cause = waits.cause();
     Objects.requireNonNull(counts.get(cause)).increment(operations);
-    writeLines.write(
-        skipped ->
-            LOG.warn(
-                "slow write group={} waited_for={} operations={} bytes={} ms={} queue_ms={}"
-                    + " sync_ms={} quorum_ms={} apply_ms={} gc_ms={} skipped={}",
-                groupId,
-                cause.label(),
-                operations,
-                bytes,
-                ms,
-                waits.queueMs(),
-                waits.syncMs(),
-                waits.quorumMs(),
-                waits.applyMs(),
-                waits.gcMs(),
-                skipped));
+    writeLines.write(skipped ->
+        LOG.warn(
+            "slow write group={} waited_for={} operations={} bytes={} ms={} queue_ms={}"
+                + " sync_ms={} quorum_ms={} apply_ms={} gc_ms={} skipped={}",
+            groupId,
+            cause.label(),
+            operations,
+            bytes,
+            ms,
+            waits.queueMs(),
+            waits.syncMs(),
+            waits.quorumMs(),
+            waits.applyMs(),
+            waits.gcMs(),
+            skipped));
   }
 
   private long thresholdMs() {

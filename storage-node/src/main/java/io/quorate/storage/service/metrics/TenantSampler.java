@@ -98,12 +98,11 @@ public final class TenantSampler {
     Traffic total = new Traffic();
     Map<Integer, Map<Metric, Double>> tenants = traffic(reports, total);
     Map<Metric, Double> cluster = reports.isEmpty() ? idle(false) : total.withQuantiles();
-    tenants.forEach(
-        (id, row) -> {
-          if (directory.isUsageComplete(id, usage)) {
-            putUsage(row, 0, 0);
-          }
-        });
+    tenants.forEach((id, row) -> {
+      if (directory.isUsageComplete(id, usage)) {
+        putUsage(row, 0, 0);
+      }
+    });
     long keys = 0;
     long bytes = 0;
     for (TenantUsage tenant : usage.getTenantsList()) {
@@ -133,11 +132,10 @@ public final class TenantSampler {
   private static Map<Integer, Map<Metric, Double>> traffic(List<Reports> gateways, Traffic total) {
     Map<Integer, Traffic> tenants = new HashMap<>();
     for (Reports gateway : gateways) {
-      gateway.tenants.forEach(
-          (id, counts) ->
-              tenants
-                  .computeIfAbsent(id, absent -> new Traffic())
-                  .addRates(counts, gateway.intervalMs, total));
+      gateway.tenants.forEach((id, counts) ->
+          tenants
+              .computeIfAbsent(id, absent -> new Traffic())
+              .addRates(counts, gateway.intervalMs, total));
     }
     Map<Integer, Map<Metric, Double>> values = new HashMap<>();
     tenants.forEach((id, rates) -> values.put(id, rates.withQuantiles()));

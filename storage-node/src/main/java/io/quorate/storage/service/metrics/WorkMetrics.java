@@ -48,16 +48,14 @@ public final class WorkMetrics {
   /** Replaces all series with those of the given groups' tenants that still exist. */
   public void show(Map<String, List<TenantWork>> byGroup, IntPredicate exists) {
     Map<Tags, TenantWork> next = new HashMap<>();
-    byGroup.forEach(
-        (groupId, tenants) -> {
-          for (TenantWork work : tenants) {
-            if (exists.test(work.getTenantId())) {
-              next.put(
-                  Tags.of("group", groupId, "tenant_id", Integer.toString(work.getTenantId())),
-                  work);
-            }
-          }
-        });
+    byGroup.forEach((groupId, tenants) -> {
+      for (TenantWork work : tenants) {
+        if (exists.test(work.getTenantId())) {
+          next.put(
+              Tags.of("group", groupId, "tenant_id", Integer.toString(work.getTenantId())), work);
+        }
+      }
+    });
     shown = next;
     for (Family family : families) {
       // Existing meters stay: a scrape fails if it meets both a meter and its replacement.

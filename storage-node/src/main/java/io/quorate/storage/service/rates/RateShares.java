@@ -121,15 +121,14 @@ public final class RateShares {
 
   private TrafficReply all() {
     TrafficReply.Builder all = TrafficReply.newBuilder().setGateways(heardAt.size());
-    tenants.forEach(
-        (tenantId, told) -> {
-          TenantTraffic.Builder sum = all.addTenantsBuilder().setTenantId(tenantId);
-          for (Told one : told.values()) {
-            TenantDemand demand = one.demand();
-            sum.setRequestsPerSecond(sum.getRequestsPerSecond() + demand.getRequestsPerSecond())
-                .setBytesPerSecond(sum.getBytesPerSecond() + demand.getBytesPerSecond());
-          }
-        });
+    tenants.forEach((tenantId, told) -> {
+      TenantTraffic.Builder sum = all.addTenantsBuilder().setTenantId(tenantId);
+      for (Told one : told.values()) {
+        TenantDemand demand = one.demand();
+        sum.setRequestsPerSecond(sum.getRequestsPerSecond() + demand.getRequestsPerSecond())
+            .setBytesPerSecond(sum.getBytesPerSecond() + demand.getBytesPerSecond());
+      }
+    });
     return all.build();
   }
 
@@ -160,14 +159,12 @@ public final class RateShares {
     heardAt.values().removeIf(at -> now - at > GONE_NANOS);
     tenants
         .values()
-        .removeIf(
-            told -> {
-              told.entrySet()
-                  .removeIf(
-                      one ->
-                          !heardAt.containsKey(one.getKey())
-                              || now - one.getValue().atNanos() > KEPT_NANOS);
-              return told.isEmpty();
-            });
+        .removeIf(told -> {
+          told.entrySet()
+              .removeIf(one ->
+                  !heardAt.containsKey(one.getKey())
+                      || now - one.getValue().atNanos() > KEPT_NANOS);
+          return told.isEmpty();
+        });
   }
 }

@@ -25,16 +25,15 @@ final class DroppedPartFinding {
         .droppedParts()
         .last()
         .filter(part -> group.replica().isLeader() && nowMs - part.stampMs() < REPORTED_MS)
-        .map(
-            part ->
-                Findings.warning(
-                    "transaction_torn",
-                    "%s has dropped its part of the committed transaction %s of tenant %s, because %s"
-                        .formatted(
-                            group.groupId(),
-                            part.number(),
-                            StuckLocks.name(part.tenantId(), tenants),
-                            part.reason()),
-                    "The node's log lists all dropped parts. Repair the tenant's data, or restore it to an earlier time. If there was no recovery, report this as a bug."));
+        .map(part ->
+            Findings.warning(
+                "transaction_torn",
+                "%s has dropped its part of the committed transaction %s of tenant %s, because %s"
+                    .formatted(
+                        group.groupId(),
+                        part.number(),
+                        StuckLocks.name(part.tenantId(), tenants),
+                        part.reason()),
+                "The node's log lists all dropped parts. Repair the tenant's data, or restore it to an earlier time. If there was no recovery, report this as a bug."));
   }
 }

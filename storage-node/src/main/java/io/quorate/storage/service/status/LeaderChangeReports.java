@@ -21,9 +21,8 @@ public final class LeaderChangeReports {
   private static final int CHANGES_OF_ALL_GROUPS = 1_024;
 
   private static final Comparator<LeaderChange> MOST_IMPORTANT_FIRST =
-      Comparator.comparing(
-              (LeaderChange change) ->
-                  isUnplanned(change) && change.ageMs() < FrequentElections.WINDOW_MS)
+      Comparator.comparing((LeaderChange change) ->
+              isUnplanned(change) && change.ageMs() < FrequentElections.WINDOW_MS)
           .thenComparingLong(LeaderChange::term)
           .reversed();
 
@@ -44,9 +43,8 @@ public final class LeaderChangeReports {
             .sorted(MOST_IMPORTANT_FIRST)
             .limit(Math.max(FrequentElections.CHANGES, CHANGES_OF_ALL_GROUPS / Math.max(1, groups)))
             .sorted(Comparator.comparingLong(LeaderChange::term))
-            .map(
-                change ->
-                    Objects.requireNonNullElseGet(known.get(change.term()), () -> status(change)))
+            .map(change ->
+                Objects.requireNonNullElseGet(known.get(change.term()), () -> status(change)))
             .toList();
     reported.put(
         replica,

@@ -120,14 +120,13 @@ final class ReplicaStatuses {
                 .filter(tenant -> tenant.getValue().load() >= LEAST_SHARE * total)
                 .map(Map.Entry::getKey))
         .distinct()
-        .forEach(
-            tenantId ->
-                into.addTenantsBuilder()
-                    .setTenantId(tenantId)
-                    .setDataBytes(usages.getOrDefault(tenantId, Usage.NONE).bytes())
-                    .setOperationsPerSecond((long) rates.getOrDefault(tenantId, Rate.NONE).all())
-                    .setLoad((long) rates.getOrDefault(tenantId, Rate.NONE).load())
-                    .setSpanningPercent(rates.getOrDefault(tenantId, Rate.NONE).spanningPercent()));
+        .forEach(tenantId ->
+            into.addTenantsBuilder()
+                .setTenantId(tenantId)
+                .setDataBytes(usages.getOrDefault(tenantId, Usage.NONE).bytes())
+                .setOperationsPerSecond((long) rates.getOrDefault(tenantId, Rate.NONE).all())
+                .setLoad((long) rates.getOrDefault(tenantId, Rate.NONE).load())
+                .setSpanningPercent(rates.getOrDefault(tenantId, Rate.NONE).spanningPercent()));
   }
 
   private static Finding copyStalled(String groupId) {

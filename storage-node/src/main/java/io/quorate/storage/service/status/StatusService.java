@@ -93,12 +93,11 @@ public record StatusService(
             .setDiskTotalBytes(tightest.totalBytes());
     replicas
         .serving()
-        .forEach(
-            group ->
-                status
-                    .addReplicasBuilder()
-                    .setGroupId(group.groupId())
-                    .setLacksRequestIdMemory(group.requestIds().lacksMemory()));
+        .forEach(group ->
+            status
+                .addReplicasBuilder()
+                .setGroupId(group.groupId())
+                .setLacksRequestIdMemory(group.requestIds().lacksMemory()));
     return status.build();
   }
 

@@ -33,10 +33,9 @@ final class StuckLocks {
     }
 
     return group.machine().transactions().intents().entrySet().stream()
-        .flatMap(
-            ofTenant ->
-                stuckHomes(ofTenant.getValue(), group.groupId(), nowMs)
-                    .map(home -> finding(name(ofTenant.getKey(), tenants), group.groupId(), home)))
+        .flatMap(ofTenant ->
+            stuckHomes(ofTenant.getValue(), group.groupId(), nowMs)
+                .map(home -> finding(name(ofTenant.getKey(), tenants), group.groupId(), home)))
         .limit(MAX_FINDINGS)
         .toList();
   }

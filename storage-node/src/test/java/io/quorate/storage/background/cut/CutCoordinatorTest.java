@@ -74,11 +74,10 @@ class CutCoordinatorTest {
 
   @Test
   void aHoldIsLongEnoughForTheRoundsThatWereMeasured() {
-    fixture.beforeNextConfirm(
-        () -> {
-          await(fixture.put("g2", 1));
-          fixture.measuredMs.addAndGet(450);
-        });
+    fixture.beforeNextConfirm(() -> {
+      await(fixture.put("g2", 1));
+      fixture.measuredMs.addAndGet(450);
+    });
 
     await(fixture.cuts.take(GROUPS, 1));
 

@@ -130,13 +130,12 @@ class CutRecorderTest {
   @CsvSource({"300, true, true", "300, false, false", "20, true, false"})
   void onlyHoldsOverASlowLinkNeedExtraCuts(int roundMs, boolean isBusy, boolean expected)
       throws Exception {
-    fixture.beforeNextConfirm(
-        () -> {
-          fixture.measuredMs.addAndGet(roundMs);
-          if (isBusy) {
-            await(fixture.put("g2", 2));
-          }
-        });
+    fixture.beforeNextConfirm(() -> {
+      fixture.measuredMs.addAndGet(roundMs);
+      if (isBusy) {
+        await(fixture.put("g2", 2));
+      }
+    });
     tickAt(400);
     CompletableFuture<Boolean> mayConfirm = new CompletableFuture<>();
     fixture.beforeNextConfirm(() -> await(mayConfirm));
@@ -172,11 +171,10 @@ class CutRecorderTest {
   void aCutBeginsWhileTheOneBeforeItWaitsForItsConfirmation() throws Exception {
     CompletableFuture<Boolean> hasArrived = new CompletableFuture<>();
     CompletableFuture<Boolean> mayConfirm = new CompletableFuture<>();
-    fixture.beforeNextConfirm(
-        () -> {
-          hasArrived.complete(true);
-          await(mayConfirm);
-        });
+    fixture.beforeNextConfirm(() -> {
+      hasArrived.complete(true);
+      await(mayConfirm);
+    });
     await(fixture.put("g1", 1));
     fixture.clockMs.set(START_MS + 400);
     recorder.tick();

@@ -118,15 +118,14 @@ class TransactionCutTest {
   /** The first periodic cut that passes a test. */
   private CutRecord periodicCut(Predicate<CutRecord> isWanted) {
     AtomicReference<CutRecord> last = new AtomicReference<>();
-    Await.until(
-        () ->
-            periodic
-                .next(Set.copyOf(TxnCluster.GROUPS))
-                .map(TxnCluster::await)
-                .filter(cut -> !cut.isVoid())
-                .map(cut -> last.updateAndGet(before -> cut.record(null).build()))
-                .filter(isWanted)
-                .isPresent());
+    Await.until(() ->
+        periodic
+            .next(Set.copyOf(TxnCluster.GROUPS))
+            .map(TxnCluster::await)
+            .filter(cut -> !cut.isVoid())
+            .map(cut -> last.updateAndGet(before -> cut.record(null).build()))
+            .filter(isWanted)
+            .isPresent());
     return Objects.requireNonNull(last.get());
   }
 
@@ -225,15 +224,14 @@ class TransactionCutTest {
     AtomicBoolean stop = new AtomicBoolean();
     List<CompletableFuture<Void>> writers =
         Stream.of(1, 2, 3)
-            .map(
-                shard ->
-                    CompletableFuture.runAsync(
-                        () -> {
-                          while (!stop.get()) {
-                            await(cluster.run(txn(add(KEYS.get(0), -1), add(KEYS.get(shard), 1))));
-                          }
-                        },
-                        task -> new Thread(task).start()))
+            .map(shard ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      while (!stop.get()) {
+                        await(cluster.run(txn(add(KEYS.get(0), -1), add(KEYS.get(shard), 1))));
+                      }
+                    },
+                    task -> new Thread(task).start()))
             .toList();
     try {
       for (int i = 0; i < 20; i++) {

@@ -38,15 +38,14 @@ final class NodeDiscoveryTest {
             () -> true);
     AtomicInteger callsWhileListed = new AtomicInteger();
 
-    Await.until(
-        () -> {
-          discovery.tick();
-          DiscoveredNodes found = discovery.current();
-          if (found.problems().isEmpty()) {
-            callsWhileListed.set(calls.get());
-          }
-          return !found.problems().isEmpty() && found.silent().findAny().isEmpty();
-        });
+    Await.until(() -> {
+      discovery.tick();
+      DiscoveredNodes found = discovery.current();
+      if (found.problems().isEmpty()) {
+        callsWhileListed.set(calls.get());
+      }
+      return !found.problems().isEmpty() && found.silent().findAny().isEmpty();
+    });
 
     assertThat(calls.get() - callsWhileListed.get()).isGreaterThan(NodeDiscovery.SILENT_ROUNDS / 2);
   }

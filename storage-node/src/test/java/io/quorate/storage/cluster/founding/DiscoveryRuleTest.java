@@ -49,9 +49,8 @@ final class DiscoveryRuleTest {
               subset(answers >> 4));
       long founders =
           Stream.of(N1, TWIN)
-              .filter(
-                  self ->
-                      decide(self, node -> Objects.requireNonNull(views.get(node))).equals(FOUNDS))
+              .filter(self ->
+                  decide(self, node -> Objects.requireNonNull(views.get(node))).equals(FOUNDS))
               .count();
       assertThat(founders).isLessThan(2);
       foundings += (int) founders;

@@ -98,16 +98,14 @@ final class CallRelayTest {
   void largeMessagesAndTrailersPassUnchanged() {
     Buffer large = Buffer.buffer("0123456789".repeat(600_000));
     String status =
-        onLoop(
-            () ->
-                open(listed, WRITE)
-                    .compose(call -> call.send(large))
-                    .compose(
-                        response ->
-                            response
-                                .body()
-                                .expecting(large::equals)
-                                .map(body -> response.getTrailer("grpc-status"))));
+        onLoop(() ->
+            open(listed, WRITE)
+                .compose(call -> call.send(large))
+                .compose(response ->
+                    response
+                        .body()
+                        .expecting(large::equals)
+                        .map(body -> response.getTrailer("grpc-status"))));
 
     assertThat(status).isEqualTo("0");
   }
@@ -150,12 +148,11 @@ final class CallRelayTest {
     script = request -> request.response().closeHandler(closed -> ended.incrementAndGet());
     HttpConnection connection =
         onLoop(() -> open(listed, WRITE).onSuccess(HttpClientRequest::end)).connection();
-    loop.runOnContext(
-        now -> {
-          for (int i = 1; i < CallRelay.MAX_CALLS; i++) {
-            open(listed, WRITE).onSuccess(HttpClientRequest::end);
-          }
-        });
+    loop.runOnContext(now -> {
+      for (int i = 1; i < CallRelay.MAX_CALLS; i++) {
+        open(listed, WRITE).onSuccess(HttpClientRequest::end);
+      }
+    });
     until(() -> served.get() == CallRelay.MAX_CALLS);
     assertThat(code(() -> open(listed, WRITE))).isEqualTo("unavailable");
 
@@ -206,17 +203,15 @@ final class CallRelayTest {
     relay = addressOf(node);
 
     var unused =
-        onLoop(
-            () ->
-                open(listed, WRITE)
-                    .compose(HttpClientRequest::send)
-                    .compose(
-                        response ->
-                            response
-                                .pause()
-                                .exceptionHandler(reset -> {})
-                                .request()
-                                .reset(Http2Error.CANCEL.code())));
+        onLoop(() ->
+            open(listed, WRITE)
+                .compose(HttpClientRequest::send)
+                .compose(response ->
+                    response
+                        .pause()
+                        .exceptionHandler(reset -> {})
+                        .request()
+                        .reset(Http2Error.CANCEL.code())));
     await(closed.future());
 
     netty.detachAppender(logged);
@@ -263,10 +258,9 @@ final class CallRelayTest {
                 .setMethod(HttpMethod.POST)
                 .setServer(target.socketAddress())
                 .setURI(path))
-        .map(
-            call ->
-                call.putHeader("content-type", "application/grpc")
-                    .putHeader(ClusterKey.HEADER, "secret"));
+        .map(call ->
+            call.putHeader("content-type", "application/grpc")
+                .putHeader(ClusterKey.HEADER, "secret"));
   }
 
   private String code(Supplier<Future<HttpClientRequest>> call) {

@@ -51,12 +51,11 @@ final class RpcAuthenticatorTest {
     return await(
         client
             .request(HttpMethod.POST, port, "127.0.0.1", path)
-            .compose(
-                request -> {
-                  request.putHeader("content-type", "application/grpc");
-                  headers.forEach(request::putHeader);
-                  return request.send();
-                }));
+            .compose(request -> {
+              request.putHeader("content-type", "application/grpc");
+              headers.forEach(request::putHeader);
+              return request.send();
+            }));
   }
 
   private static <T> T await(Future<T> future) {

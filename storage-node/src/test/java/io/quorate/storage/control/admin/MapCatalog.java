@@ -83,10 +83,9 @@ public final class MapCatalog implements CatalogReader {
     }
     decision
         .refusal()
-        .ifPresent(
-            refusal -> {
-              throw refusal;
-            });
+        .ifPresent(refusal -> {
+          throw refusal;
+        });
     return decision.answer();
   }
 

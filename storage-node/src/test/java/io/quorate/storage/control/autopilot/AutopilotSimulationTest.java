@@ -114,16 +114,15 @@ final class AutopilotSimulationTest {
                 Collectors.groupingBy(
                     id -> cluster.nodes.get(id).getZone(), Collectors.averagingLong(bytes::get)));
     assertThat(bytes.values()).doesNotContain(0L);
-    cluster.groups.forEach(
-        (id, group) -> {
-          assertThat(cluster.survivorsOfAZone(group.getReplicasList()))
-              .as(id)
-              .isEqualTo(group.getReplicasCount() - 1L);
-          for (String node : group.getReplicasList()) {
-            assertThat(bytes.get(node) - 1.25 * cluster.sizes.get(id))
-                .as(node)
-                .isLessThan(1.2 * means.get(cluster.nodes.get(node).getZone()));
-          }
-        });
+    cluster.groups.forEach((id, group) -> {
+      assertThat(cluster.survivorsOfAZone(group.getReplicasList()))
+          .as(id)
+          .isEqualTo(group.getReplicasCount() - 1L);
+      for (String node : group.getReplicasList()) {
+        assertThat(bytes.get(node) - 1.25 * cluster.sizes.get(id))
+            .as(node)
+            .isLessThan(1.2 * means.get(cluster.nodes.get(node).getZone()));
+      }
+    });
   }
 }

@@ -102,9 +102,8 @@ final class ModelCluster {
   Map<String, Long> bytesByNode() {
     Map<String, Long> bytes = new HashMap<>();
     nodes.keySet().forEach(id -> bytes.put(id, 0L));
-    groups.forEach(
-        (id, group) ->
-            group.getReplicasList().forEach(node -> bytes.merge(node, sizes.get(id), Long::sum)));
+    groups.forEach((id, group) ->
+        group.getReplicasList().forEach(node -> bytes.merge(node, sizes.get(id), Long::sum)));
     return bytes;
   }
 
@@ -112,14 +111,13 @@ final class ModelCluster {
     CatalogView.Builder view = CatalogView.newBuilder().setCluster(record).addAllJobs(jobs);
     nodes.values().forEach(view::addNodes);
     groups.values().forEach(view::addGroups);
-    tenantLoads.forEach(
-        (groupId, shares) -> {
-          for (int i = 0; i < shares.size(); i++) {
-            int id = tenantId(groupId, i);
-            view.addTenantsBuilder().setTenantId(id).setName("t" + id).setShards(1);
-            view.addRoutesBuilder().setTenantId(id).setGroupId(groupId);
-          }
-        });
+    tenantLoads.forEach((groupId, shares) -> {
+      for (int i = 0; i < shares.size(); i++) {
+        int id = tenantId(groupId, i);
+        view.addTenantsBuilder().setTenantId(id).setName("t" + id).setShards(1);
+        view.addRoutesBuilder().setTenantId(id).setGroupId(groupId);
+      }
+    });
     return view.build();
   }
 
@@ -132,50 +130,45 @@ final class ModelCluster {
         ObservedCluster.newBuilder().setAtMs(nowMs).putAllAutopilotSettings(SETTINGS);
     Map<String, ObservedNode.Builder> replies = new HashMap<>();
     bytesByNode()
-        .forEach(
-            (id, bytes) -> {
-              long disk = disks.getOrDefault(id, 10_000 * GIB);
-              if (!down.contains(id) && !unreachable.contains(id)) {
-                replies.put(
-                    id,
-                    ObservedNode.newBuilder()
-                        .setStartedAtMs(1 + restarts.getOrDefault(id, 0L))
-                        .setDiskTotalBytes(disk)
-                        .setDiskFreeBytes(disk - 3 * bytes));
-              }
-            });
-    groups.forEach(
-        (id, group) -> {
-          boolean hasQuorum = spareVoters(id, group.getReplicasList()) >= 0;
-          // The groups differ in load.
-          ObservedGroup.Builder one =
-              ObservedGroup.newBuilder()
-                  .setWithoutQuorum(!hasQuorum)
-                  .setDataBytes(sizes.get(id))
-                  .setSizeBytes(sizes.get(id))
-                  .setLoad(loads.getOrDefault(id, 0L))
-                  .setLogLastIndex(nowMs * (id.hashCode() % 5));
-          for (long load : tenantLoads.getOrDefault(id, List.of())) {
-            int tenantId = tenantId(id, one.getTenantsCount());
-            one.setLoad(one.getLoad() + load)
-                .addTenantsBuilder()
-                .setTenantId(tenantId)
-                .setLoad(load);
+        .forEach((id, bytes) -> {
+          long disk = disks.getOrDefault(id, 10_000 * GIB);
+          if (!down.contains(id) && !unreachable.contains(id)) {
+            replies.put(
+                id,
+                ObservedNode.newBuilder()
+                    .setStartedAtMs(1 + restarts.getOrDefault(id, 0L))
+                    .setDiskTotalBytes(disk)
+                    .setDiskFreeBytes(disk - 3 * bytes));
           }
-          for (String node : group.getReplicasList()) {
-            boolean isHeard = hasQuorum && runs(id, node);
-            if (replies.containsKey(node) && runs(id, node)) {
-              replies.get(node).addRunningGroups(id);
-            } else if (replies.containsKey(node) && diverged.contains(id + "@" + node)) {
-              replies.get(node).addDivergedGroups(id);
-            }
-            one.addMembersBuilder()
-                .setNodeId(node)
-                .setHeard(isHeard)
-                .setCaughtUp(isHeard && !unreachable.contains(node));
-          }
-          seen.putGroups(id, one.build());
         });
+    groups.forEach((id, group) -> {
+      boolean hasQuorum = spareVoters(id, group.getReplicasList()) >= 0;
+      // The groups differ in load.
+      ObservedGroup.Builder one =
+          ObservedGroup.newBuilder()
+              .setWithoutQuorum(!hasQuorum)
+              .setDataBytes(sizes.get(id))
+              .setSizeBytes(sizes.get(id))
+              .setLoad(loads.getOrDefault(id, 0L))
+              .setLogLastIndex(nowMs * (id.hashCode() % 5));
+      for (long load : tenantLoads.getOrDefault(id, List.of())) {
+        int tenantId = tenantId(id, one.getTenantsCount());
+        one.setLoad(one.getLoad() + load).addTenantsBuilder().setTenantId(tenantId).setLoad(load);
+      }
+      for (String node : group.getReplicasList()) {
+        boolean isHeard = hasQuorum && runs(id, node);
+        if (replies.containsKey(node) && runs(id, node)) {
+          replies.get(node).addRunningGroups(id);
+        } else if (replies.containsKey(node) && diverged.contains(id + "@" + node)) {
+          replies.get(node).addDivergedGroups(id);
+        }
+        one.addMembersBuilder()
+            .setNodeId(node)
+            .setHeard(isHeard)
+            .setCaughtUp(isHeard && !unreachable.contains(node));
+      }
+      seen.putGroups(id, one.build());
+    });
     replies.forEach((id, node) -> seen.addReachableNodes(id).putNodes(id, node.build()));
     return seen.build();
   }

@@ -120,14 +120,13 @@ final class ShardBalanceTest {
       nowMs += 10 * ModelCluster.MINUTE_MS;
       CatalogView.Builder view = nodes.view().toBuilder();
       view.getClusterBuilder().setFormatLevel(FormatLevel.MOVES.number());
-      tenants.forEach(
-          tenant ->
-              view.addAllRoutes(tenant.routes())
-                  .addTenantsBuilder()
-                  .setTenantId(tenant.id())
-                  .setName("" + tenant.id())
-                  .setHeldAtMs(heldAtMs)
-                  .setShards(SHARDS));
+      tenants.forEach(tenant ->
+          view.addAllRoutes(tenant.routes())
+              .addTenantsBuilder()
+              .setTenantId(tenant.id())
+              .setName("" + tenant.id())
+              .setHeldAtMs(heldAtMs)
+              .setShards(SHARDS));
       ObservedCluster seen = observe();
       lastView = view.build();
       CatalogChange change =

@@ -18,13 +18,12 @@ final class SigningKeyGenerationTest {
   private final Queue<Runnable> worker = new ArrayDeque<>();
   private boolean canStartThreads = true;
   private final SigningKeyGeneration generation =
-      new SigningKeyGeneration(
-          task -> {
-            if (!canStartThreads) {
-              throw new OutOfMemoryError("unable to create native thread");
-            }
-            worker.add(task);
-          });
+      new SigningKeyGeneration(task -> {
+        if (!canStartThreads) {
+          throw new OutOfMemoryError("unable to create native thread");
+        }
+        worker.add(task);
+      });
 
   private CompletableFuture<CatalogChange> prepare(CatalogChange change) {
     return generation

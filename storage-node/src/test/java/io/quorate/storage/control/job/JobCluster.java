@@ -50,28 +50,25 @@ final class JobCluster {
   enum Start {
     BACKUP(change -> change.getCreateBackupBuilder().setTenant("acme")),
     CLUSTER_BACKUP(change -> change.getCreateBackupBuilder().setTenant("system")),
-    RESTORE(
-        change ->
-            change
-                .getRestoreBackupBuilder()
-                .setBackupId("b")
-                .setSource("acme")
-                .setTrial(true)
-                .getTenantBuilder()
-                .setShards(1)
-                .addAllowedGroups("g3")),
+    RESTORE(change ->
+        change
+            .getRestoreBackupBuilder()
+            .setBackupId("b")
+            .setSource("acme")
+            .setTrial(true)
+            .getTenantBuilder()
+            .setShards(1)
+            .addAllowedGroups("g3")),
     IN_PLACE(change -> change.getRestoreInPlaceBuilder().setBackupId("b").setTenant("acme")),
     REVERT(change -> change.getRevertBuilder().setTenantId(TENANT)),
     MOVE(change -> change.getMoveTenantBuilder().setTenant("acme").setTarget("g2")),
     REMOVAL(change -> change.getRemoveGroupBuilder().setGroupId("g1").setTarget("g2")),
-    MEMBERS(
-        change ->
-            change
-                .getChangeMembersBuilder()
-                .setKind("member.add")
-                .addPlannedFor(GroupRecord.newBuilder().setGroupId("g1").addReplicas("n1"))
-                .addSteps(
-                    WantedMembers.newBuilder().setGroupId("g1").addVoters("n1").addVoters("n2"))),
+    MEMBERS(change ->
+        change
+            .getChangeMembersBuilder()
+            .setKind("member.add")
+            .addPlannedFor(GroupRecord.newBuilder().setGroupId("g1").addReplicas("n1"))
+            .addSteps(WantedMembers.newBuilder().setGroupId("g1").addVoters("n1").addVoters("n2"))),
     RESTART(change -> change.getRestartNodesBuilder().addNodeIds("n1")),
     RAISE(CatalogChange.Builder::getRaiseRevisionsBuilder);
 
@@ -105,10 +102,9 @@ final class JobCluster {
         CatalogKeys.tenant("system"),
         TenantRecord.newBuilder().setName("system").setTenantId(1).build());
     List.of("n1", "n2")
-        .forEach(
-            id ->
-                catalog.records.put(
-                    CatalogKeys.node(id), NodeRecord.newBuilder().setNodeId(id).build()));
+        .forEach(id ->
+            catalog.records.put(
+                CatalogKeys.node(id), NodeRecord.newBuilder().setNodeId(id).build()));
   }
 
   long begin(Start start) {

@@ -49,13 +49,12 @@ final class JobPairsTest {
     List<String> rows = TABLE.lines().toList();
     List<Start> starts = List.of(Start.values());
     return Stream.of(Start.values())
-        .flatMap(
-            second -> {
-              List<String> cells = List.of(rows.get(starts.indexOf(second)).split(" +"));
-              assertThat(cells).hasSize(Start.values().length + 1).startsWith(second.name());
-              return Stream.of(Start.values())
-                  .map(first -> Arguments.of(first, second, cells.get(starts.indexOf(first) + 1)));
-            });
+        .flatMap(second -> {
+          List<String> cells = List.of(rows.get(starts.indexOf(second)).split(" +"));
+          assertThat(cells).hasSize(Start.values().length + 1).startsWith(second.name());
+          return Stream.of(Start.values())
+              .map(first -> Arguments.of(first, second, cells.get(starts.indexOf(first) + 1)));
+        });
   }
 
   @ParameterizedTest

@@ -52,11 +52,8 @@ final class JobRunnerTest {
     assertThat(cluster.runner.stalledSeconds()).isEqualTo(31 * 60);
     assertThat(cluster.runner.findings())
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(finding.getMessage())
-                    .startsWith("Job " + jobId)
-                    .endsWith("30 minutes."));
+        .satisfies(finding ->
+            assertThat(finding.getMessage()).startsWith("Job " + jobId).endsWith("30 minutes."));
 
     cluster.stuck.clear();
     cluster.run(0, 0);
@@ -97,9 +94,8 @@ final class JobRunnerTest {
     assertThat(cluster.job(other).getResult()).isEqualTo("ok");
     assertThat(cluster.runner.findings())
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(finding.getMessage()).endsWith("advance job " + failing + ": planted"));
+        .satisfies(finding ->
+            assertThat(finding.getMessage()).endsWith("advance job " + failing + ": planted"));
     cluster.rejected.clear();
     cluster.run(30_000, 1);
     assertThat(cluster.job(failing).getResult()).isEqualTo("ok");

@@ -132,11 +132,10 @@ class IntentTest {
               view.position().revision(),
               new MvccStore.ScanBudget(10, 1 << 20, false, false))
           .stream()
-          .map(
-              row ->
-                  HexFormat.of().formatHex(row.key())
-                      + " "
-                      + HexFormat.of().formatHex(row.version().value()))
+          .map(row ->
+              HexFormat.of().formatHex(row.key())
+                  + " "
+                  + HexFormat.of().formatHex(row.version().value()))
           .toList();
     }
   }

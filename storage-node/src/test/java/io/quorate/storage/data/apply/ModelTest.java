@@ -553,12 +553,11 @@ class ModelTest {
 
   private static Map<Integer, Usage> usage(Map<String, Row> data) {
     Map<Integer, Usage> usage = new TreeMap<>();
-    data.forEach(
-        (name, row) -> {
-          String[] parts = name.split("/", 3);
-          long bytes = (long) parts[2].getBytes(StandardCharsets.UTF_8).length + row.value().length;
-          usage.merge(Integer.valueOf(parts[0]), new Usage(1, bytes), Usage::plus);
-        });
+    data.forEach((name, row) -> {
+      String[] parts = name.split("/", 3);
+      long bytes = (long) parts[2].getBytes(StandardCharsets.UTF_8).length + row.value().length;
+      usage.merge(Integer.valueOf(parts[0]), new Usage(1, bytes), Usage::plus);
+    });
     return usage;
   }
 

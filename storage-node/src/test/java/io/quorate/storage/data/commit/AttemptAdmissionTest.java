@@ -36,9 +36,8 @@ class AttemptAdmissionTest {
   /** A letter for each slot: admitted, queued or rejected. */
   private static String states(List<AttemptAdmission.Slot> slots) {
     return slots.stream()
-        .map(
-            slot ->
-                slot.isAdmitted().thenApply(is -> is ? "a" : "r").toCompletableFuture().getNow("q"))
+        .map(slot ->
+            slot.isAdmitted().thenApply(is -> is ? "a" : "r").toCompletableFuture().getNow("q"))
         .collect(Collectors.joining());
   }
 

@@ -122,12 +122,10 @@ class ParallelCommitTest {
     awaitIntents("g1", "g3");
     home.rejection = RaftReplica.Rejection.NOT_LEADER;
     gate.complete(true);
-    Await.until(
-        () ->
-            commitCalls().size() >= 2
-                && Stream.of(reached)
-                    .noneMatch(
-                        groupId -> cluster.open(groupId).intentsOf(SPREAD).get(0).hasLocks()));
+    Await.until(() ->
+        commitCalls().size() >= 2
+            && Stream.of(reached)
+                .noneMatch(groupId -> cluster.open(groupId).intentsOf(SPREAD).get(0).hasLocks()));
     return outcome;
   }
 
@@ -144,11 +142,10 @@ class ParallelCommitTest {
 
   private void awaitCounts(long parallel, long recoveredCommits, long recoveredAborts) {
     TxnResultCounts counts = cluster.group("g1").txnResults();
-    Await.until(
-        () ->
-            counts.parallelCommits() == parallel
-                && counts.recoveredCommits() == recoveredCommits
-                && counts.recoveredAborts() == recoveredAborts);
+    Await.until(() ->
+        counts.parallelCommits() == parallel
+            && counts.recoveredCommits() == recoveredCommits
+            && counts.recoveredAborts() == recoveredAborts);
   }
 
   @Test
@@ -233,13 +230,12 @@ class ParallelCommitTest {
     Await.until(
         () -> cluster.calls.stream().filter(call -> call.getCommand().hasFence()).count() > 2);
 
-    assertThatThrownBy(
-            () ->
-                await(
-                    cluster
-                        .group("g1")
-                        .coordinator()
-                        .run(new Command.Data(cluster.operation(SPREAD, OTHER_KEYS)), 1)))
+    assertThatThrownBy(() ->
+            await(
+                cluster
+                    .group("g1")
+                    .coordinator()
+                    .run(new Command.Data(cluster.operation(SPREAD, OTHER_KEYS)), 1)))
         .hasMessageContaining("group g3 does not respond");
     assertThat(cluster.group("g1").txnResults().of(TxnResultCounts.Result.ABORTED)).isOne();
     CompletableFuture<Outcome> later = cluster.run(OTHER_KEYS);
@@ -362,12 +358,11 @@ class ParallelCommitTest {
     // Each log entry brings the next stage.
     cluster
         .group("g1")
-        .onPublished(
-            position -> {
-              if (!hasEnded.get()) {
-                var unused = prepare("g1", withoutHomeKeys, ids.decrementAndGet());
-              }
-            });
+        .onPublished(position -> {
+          if (!hasEnded.get()) {
+            var unused = prepare("g1", withoutHomeKeys, ids.decrementAndGet());
+          }
+        });
     var unused = await(prepare("g1", withoutHomeKeys, ids.decrementAndGet()));
     cluster.addMember("g2", true);
 

@@ -23,12 +23,11 @@ class PrepareBatchesTest {
 
   private final List<Sent> sent = new ArrayList<>();
   private final PrepareBatches batches =
-      new PrepareBatches(
-          (call, timeoutMs) -> {
-            CompletableFuture<TxnReply> reply = new CompletableFuture<>();
-            sent.add(new Sent(call, timeoutMs, reply));
-            return reply;
-          });
+      new PrepareBatches((call, timeoutMs) -> {
+        CompletableFuture<TxnReply> reply = new CompletableFuture<>();
+        sent.add(new Sent(call, timeoutMs, reply));
+        return reply;
+      });
 
   private static CompletionStage<TxnReply> vote(TxnCall call) {
     long id = call.getCommand().getPrepare().getId();

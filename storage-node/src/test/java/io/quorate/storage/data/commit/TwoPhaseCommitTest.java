@@ -421,32 +421,31 @@ class TwoPhaseCommitTest {
     }
 
     Map.of(0, "g1", 3, "g3")
-        .forEach(
-            (shard, groupId) -> {
-              byte[] key = TxnCluster.bytes(TxnCluster.KEYS.get(shard));
-              ReadResult current =
-                  await(
-                      cluster.read(
-                          groupId,
-                          new ReadOperation.Get(TxnCluster.SPREAD, shard, 1, 0, false, key),
-                          false,
-                          WAIT_MS));
-              ReadResult kept =
-                  await(
-                      cluster.read(
-                          groupId,
-                          new ReadOperation.KeptVersions(
-                              TxnCluster.SPREAD, shard, 1, Long.MAX_VALUE, 0, 1, key),
-                          false,
-                          WAIT_MS));
+        .forEach((shard, groupId) -> {
+          byte[] key = TxnCluster.bytes(TxnCluster.KEYS.get(shard));
+          ReadResult current =
+              await(
+                  cluster.read(
+                      groupId,
+                      new ReadOperation.Get(TxnCluster.SPREAD, shard, 1, 0, false, key),
+                      false,
+                      WAIT_MS));
+          ReadResult kept =
+              await(
+                  cluster.read(
+                      groupId,
+                      new ReadOperation.KeptVersions(
+                          TxnCluster.SPREAD, shard, 1, Long.MAX_VALUE, 0, 1, key),
+                      false,
+                      WAIT_MS));
 
-              assertThat(((ReadResult.Found) current).entry())
-                  .extracting("modified.author.user")
-                  .isEqualTo("bob");
-              assertThat(((ReadResult.VersionPage) kept).versions())
-                  .extracting("entry.modified.author.user")
-                  .containsExactly("ada");
-            });
+          assertThat(((ReadResult.Found) current).entry())
+              .extracting("modified.author.user")
+              .isEqualTo("bob");
+          assertThat(((ReadResult.VersionPage) kept).versions())
+              .extracting("entry.modified.author.user")
+              .containsExactly("ada");
+        });
   }
 
   @Test

@@ -208,11 +208,10 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
     new WaitingCalls(group(groupId), waitMs)
         .write(List.of(new Command.Data(operation, context).encode()), reply::complete);
-    return reply.thenApply(
-        done ->
-            done instanceof Reply.Failed<Outcome> failed
-                ? new Outcome.Refused(failed.code())
-                : only(done));
+    return reply.thenApply(done ->
+        done instanceof Reply.Failed<Outcome> failed
+            ? new Outcome.Refused(failed.code())
+            : only(done));
   }
 
   static Operation put(String key, String value, Lifetime lifetime) {
@@ -242,13 +241,10 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
             new ReadOperation.Get(SPREAD, shard, 1, revision, false, bytes(key)),
             stale,
             waitMs)
-        .thenApply(
-            result ->
-                result instanceof ReadResult.Found found
-                    ? new String(found.entry().value(), UTF_8)
-                    : result instanceof ReadResult.Refused refused
-                        ? refused.code().code()
-                        : "absent");
+        .thenApply(result ->
+            result instanceof ReadResult.Found found
+                ? new String(found.entry().value(), UTF_8)
+                : result instanceof ReadResult.Refused refused ? refused.code().code() : "absent");
   }
 
   String value(String key) {
@@ -310,13 +306,12 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
     return delays
         .apply(call)
         .thenCompose(due -> group(call.getGroupId()).coordinator().serve(call))
-        .thenApply(
-            reply -> {
-              if (losesReply.test(call)) {
-                throw ErrorCode.NODE_UNREACHABLE.error("the reply was lost");
-              }
-              return reply;
-            });
+        .thenApply(reply -> {
+          if (losesReply.test(call)) {
+            throw ErrorCode.NODE_UNREACHABLE.error("the reply was lost");
+          }
+          return reply;
+        });
   }
 
   @Override

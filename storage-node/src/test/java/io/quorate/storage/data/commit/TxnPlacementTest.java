@@ -156,11 +156,9 @@ class TxnPlacementTest {
     await(cluster.write(TxnCluster.put(KEYS.get(2), "many", Lifetime.FOREVER), WAIT_MS));
 
     assertThat(KEYS)
-        .map(
-            key ->
-                succeeds(
-                    List.of(
-                        new Compare.OfCounter(bytes(key), Compare.Relation.GREATER_OR_EQUAL, 10))))
+        .map(key ->
+            succeeds(
+                List.of(new Compare.OfCounter(bytes(key), Compare.Relation.GREATER_OR_EQUAL, 10))))
         .containsExactly(false, true, false, false);
     assertThat(KEYS)
         .map(key -> succeeds(List.of(new Compare.OfCounter(bytes(key), Compare.Relation.LESS, 10))))

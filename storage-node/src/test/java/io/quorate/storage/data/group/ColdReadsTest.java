@@ -45,12 +45,11 @@ final class ColdReadsTest {
       }
     }
     fixture.group.readDiskOn(
-        new DiskReads(
-            task -> {
-              if (!disk.offer(task)) {
-                throw new RejectedExecutionException("full");
-              }
-            }));
+        new DiskReads(task -> {
+          if (!disk.offer(task)) {
+            throw new RejectedExecutionException("full");
+          }
+        }));
   }
 
   @AfterEach

@@ -240,12 +240,11 @@ class ExpirerTest {
   void aNewLeaderDoesNotCountTheTimeWithoutALeader() {
     fixture.write(put("a", Lifetime.ofTtl(45_000)));
 
-    fixture.replica.electAgain(
-        () -> {
-          follow("n2", 20);
-          follow(null, 100);
-          follow("n3", 11);
-        });
+    fixture.replica.electAgain(() -> {
+      follow("n2", 20);
+      follow(null, 100);
+      follow("n3", 11);
+    });
 
     assertExpiresAfter(15_000 + 2 * GroupFixture.ELECTION_MS);
   }

@@ -115,11 +115,10 @@ final class GroupBenchmark {
     while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds)) {
       free.acquire();
       long sent = System.nanoTime();
-      frame.accept(
-          () -> {
-            latencies[frames.getAndIncrement() & (latencies.length - 1)] = System.nanoTime() - sent;
-            free.release();
-          });
+      frame.accept(() -> {
+        latencies[frames.getAndIncrement() & (latencies.length - 1)] = System.nanoTime() - sent;
+        free.release();
+      });
     }
     free.acquire(inFlight);
     double elapsed = (System.nanoTime() - start) / 1e9;

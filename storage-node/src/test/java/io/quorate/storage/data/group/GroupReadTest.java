@@ -100,10 +100,9 @@ class GroupReadTest {
       assertThatThrownBy(() -> compact(future))
           .hasRootCauseInstanceOf(QuorateException.class)
           .rootCause()
-          .satisfies(
-              error ->
-                  assertThat(((QuorateException) error).code())
-                      .isEqualTo(ErrorCode.REVISION_IN_FUTURE));
+          .satisfies(error ->
+              assertThat(((QuorateException) error).code())
+                  .isEqualTo(ErrorCode.REVISION_IN_FUTURE));
     }
     assertThat(fixture.machine.position().compactRevision()).isZero();
   }
@@ -267,12 +266,11 @@ class GroupReadTest {
     List<ReadResult> results = fixture.read(false, get(1, "a"), get(1, "a"), get(1, "b")).results();
     assertThat(results.get(0)).isInstanceOf(ReadResult.Found.class);
     assertThat(results.subList(1, 3))
-        .allSatisfy(
-            result ->
-                assertThat(result)
-                    .isInstanceOfSatisfying(
-                        ReadResult.Refused.class,
-                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED)));
+        .allSatisfy(result ->
+            assertThat(result)
+                .isInstanceOfSatisfying(
+                    ReadResult.Refused.class,
+                    refused -> assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED)));
   }
 
   private static ReadOperation scan(int... shards) {

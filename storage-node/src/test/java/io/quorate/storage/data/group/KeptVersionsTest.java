@@ -98,16 +98,13 @@ class KeptVersionsTest {
   private static List<String> shown(ReadResult page) {
     return ((ReadResult.VersionPage) page)
         .versions().stream()
-            .map(
-                version -> {
-                  Entry entry = version.entry();
-                  Author author = entry.modified() == null ? null : entry.modified().author();
-                  return (version.isDeletion() ? "deleted" : new String(entry.value(), UTF_8))
-                      + (author == null
-                          ? ""
-                          : " by " + (author.isExpiry() ? "expiry" : author.user()))
-                      + (entry.end().expiresInMs() == 0 ? ", ended" : "");
-                })
+            .map(version -> {
+              Entry entry = version.entry();
+              Author author = entry.modified() == null ? null : entry.modified().author();
+              return (version.isDeletion() ? "deleted" : new String(entry.value(), UTF_8))
+                  + (author == null ? "" : " by " + (author.isExpiry() ? "expiry" : author.user()))
+                  + (entry.end().expiresInMs() == 0 ? ", ended" : "");
+            })
             .toList();
   }
 

@@ -119,16 +119,15 @@ class LockQueueTest {
   void aFullQueueRejectsOnlyItsTenantAndDrainsWithoutRecursion() {
     hold(writing("a"));
     List<CompletableFuture<Integer>> waiting =
-        Stream.generate(
-                () ->
-                    queue
-                        .inTurn(
-                            prepare(TENANT, writing("a")),
-                            5,
-                            () ->
-                                CompletableFuture.completedStage(
-                                    Thread.currentThread().getStackTrace().length))
-                        .toCompletableFuture())
+        Stream.generate(() ->
+                queue
+                    .inTurn(
+                        prepare(TENANT, writing("a")),
+                        5,
+                        () ->
+                            CompletableFuture.completedStage(
+                                Thread.currentThread().getStackTrace().length))
+                    .toCompletableFuture())
             .limit(LockQueue.MAX_REQUESTS)
             .toList();
 

@@ -64,11 +64,10 @@ class RaiseRevisionTest {
     CompletableFuture<?> read =
         fixture
             .group
-            .readOwn(
-                keys -> {
-                  throw new RevisionException(
-                      keys.revision(), new Position(1, 1, FLOOR, FLOOR, 0, 0, 0));
-                })
+            .readOwn(keys -> {
+              throw new RevisionException(
+                  keys.revision(), new Position(1, 1, FLOOR, FLOOR, 0, 0, 0));
+            })
             .toCompletableFuture();
     assertThatThrownBy(read::join)
         .cause()

@@ -212,10 +212,9 @@ final class InMemoryStore implements MvccStore {
       found.set(
           i,
           versions.stream()
-              .anyMatch(
-                  next ->
-                      next.modRevision() > revision
-                          && visible(versions, next.modRevision() - 1) != null));
+              .anyMatch(next ->
+                  next.modRevision() > revision
+                      && visible(versions, next.modRevision() - 1) != null));
     }
     return found;
   }
@@ -272,14 +271,13 @@ final class InMemoryStore implements MvccStore {
     open();
     Position pinned = position;
     List<Row> copy = new ArrayList<>();
-    rows.forEach(
-        (key, versions) -> {
-          List<Version> seen =
-              versions.stream().filter(v -> v.modRevision() <= pinned.revision()).toList();
-          if (!seen.isEmpty()) {
-            copy.add(new Row(key, seen));
-          }
-        });
+    rows.forEach((key, versions) -> {
+      List<Version> seen =
+          versions.stream().filter(v -> v.modRevision() <= pinned.revision()).toList();
+      if (!seen.isEmpty()) {
+        copy.add(new Row(key, seen));
+      }
+    });
     return new CopiedView(pinned, copy);
   }
 
@@ -291,16 +289,15 @@ final class InMemoryStore implements MvccStore {
   @Override
   public synchronized void forEachChanged(long after, long upTo, ChangedKeySink sink) {
     open();
-    rows.forEach(
-        (key, versions) -> {
-          List<Version> changed =
-              versions.stream()
-                  .filter(v -> v.modRevision() > after && v.modRevision() <= upTo)
-                  .toList();
-          if (!changed.isEmpty()) {
-            sink.accept(key, visible(versions, after), changed);
-          }
-        });
+    rows.forEach((key, versions) -> {
+      List<Version> changed =
+          versions.stream()
+              .filter(v -> v.modRevision() > after && v.modRevision() <= upTo)
+              .toList();
+      if (!changed.isEmpty()) {
+        sink.accept(key, visible(versions, after), changed);
+      }
+    });
   }
 
   /** Drops what no revision from compactRevision on can show. */
@@ -310,24 +307,23 @@ final class InMemoryStore implements MvccStore {
         .forEach((key, versions) -> compact = compact.after(key, versions.get(0)));
     compact = compact.withGroup(position.compactRevision());
     rows.entrySet()
-        .removeIf(
-            row -> {
-              List<Version> versions = row.getValue();
-              int keep = 0;
-              while (keep < versions.size()
-                  && versions.get(keep).modRevision()
-                      > Math.min(compact.of(Keyspaces.of(row.getKey())), keptAfter)) {
-                keep++;
-              }
-              if (keep < versions.size()) {
-                keep++;
-              }
-              while (keep > 0 && versions.get(keep - 1).isDeleted()) {
-                keep--;
-              }
-              versions.subList(keep, versions.size()).clear();
-              return versions.isEmpty();
-            });
+        .removeIf(row -> {
+          List<Version> versions = row.getValue();
+          int keep = 0;
+          while (keep < versions.size()
+              && versions.get(keep).modRevision()
+                  > Math.min(compact.of(Keyspaces.of(row.getKey())), keptAfter)) {
+            keep++;
+          }
+          if (keep < versions.size()) {
+            keep++;
+          }
+          while (keep > 0 && versions.get(keep - 1).isDeleted()) {
+            keep--;
+          }
+          versions.subList(keep, versions.size()).clear();
+          return versions.isEmpty();
+        });
   }
 
   private void check(long revision, long oldest) {
@@ -382,15 +378,14 @@ final class InMemoryStore implements MvccStore {
   public synchronized SortedMap<Long, HistoryUsage> historyUsage() {
     open();
     SortedMap<Long, List<HistoryUsage.Span>> spans = new TreeMap<>();
-    rows.forEach(
-        (key, versions) -> {
-          for (int i = 1; i < versions.size(); i++) {
-            long superseded = versions.get(i - 1).modRevision();
-            spans
-                .computeIfAbsent(Keyspaces.of(key), keyspace -> new ArrayList<>())
-                .add(new HistoryUsage.Span(superseded, superseded, versions.get(i).value().length));
-          }
-        });
+    rows.forEach((key, versions) -> {
+      for (int i = 1; i < versions.size(); i++) {
+        long superseded = versions.get(i - 1).modRevision();
+        spans
+            .computeIfAbsent(Keyspaces.of(key), keyspace -> new ArrayList<>())
+            .add(new HistoryUsage.Span(superseded, superseded, versions.get(i).value().length));
+      }
+    });
     SortedMap<Long, HistoryUsage> usage = new TreeMap<>();
     spans.forEach((keyspace, list) -> usage.put(keyspace, new HistoryUsage(list)));
     return usage;

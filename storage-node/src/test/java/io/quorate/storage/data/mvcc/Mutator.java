@@ -87,11 +87,10 @@ public final class Mutator {
   /** All versions that a pinned view shows, as text. */
   public static List<String> rows(MvccStore.PinnedView view) {
     List<String> rows = new ArrayList<>();
-    view.forEach(
-        (key, versions) -> {
-          rows.add(row(key, versions));
-          return true;
-        });
+    view.forEach((key, versions) -> {
+      rows.add(row(key, versions));
+      return true;
+    });
     return rows;
   }
 

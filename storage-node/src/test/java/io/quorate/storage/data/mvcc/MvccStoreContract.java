@@ -529,11 +529,10 @@ public abstract class MvccStoreContract {
     write.put("a", "1").put("b", "2").publish();
     List<String> seen = new ArrayList<>();
     try (PinnedView view = store.pin()) {
-      view.forEach(
-          (key, versions) -> {
-            seen.add(text(key));
-            return false;
-          });
+      view.forEach((key, versions) -> {
+        seen.add(text(key));
+        return false;
+      });
     }
     assertThat(seen).containsExactly("a");
   }

@@ -202,12 +202,11 @@ class UsageExchangeTest {
       long term,
       int fate) {
     Map<String, UsageShares> present = new HashMap<>();
-    truth.forEach(
-        (groupId, usage) -> {
-          if (leaders.get(groupId) == ledger) {
-            present.put(groupId, new UsageShares(new TreeMap<>(usage), Map.of()));
-          }
-        });
+    truth.forEach((groupId, usage) -> {
+      if (leaders.get(groupId) == ledger) {
+        present.put(groupId, new UsageShares(new TreeMap<>(usage), Map.of()));
+      }
+    });
     var report = ledger.report(ledger == one ? "n1" : "n2", "leader", present);
     if (fate == 0) {
       ledger.unanswered();

@@ -123,14 +123,13 @@ public final class LocalReplica implements FakeReplica {
   }
 
   private void answer(ReadCallback callback) {
-    applyThread.execute(
-        () -> {
-          if (leader) {
-            callback.ready();
-          } else {
-            callback.failed(Rejection.NOT_LEADER, "test");
-          }
-        });
+    applyThread.execute(() -> {
+      if (leader) {
+        callback.ready();
+      } else {
+        callback.failed(Rejection.NOT_LEADER, "test");
+      }
+    });
   }
 
   /** Commits and reads wait until {@link #release}. */

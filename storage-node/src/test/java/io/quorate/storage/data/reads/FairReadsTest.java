@@ -69,24 +69,21 @@ class FairReadsTest {
     FairReads fair = new FairReads(threads, 16);
     List<Thread> callers =
         IntStream.range(0, 4)
-            .mapToObj(
-                caller ->
-                    new Thread(
-                        () -> {
-                          for (int task = caller; task < tasks; task += 4) {
-                            AtomicInteger end = ends.get(task);
-                            try {
-                              fair.execute(
-                                  new ReadTask(
-                                      task % 7, 1, end::incrementAndGet, end::incrementAndGet));
-                            } catch (RejectedExecutionException e) {
-                              end.incrementAndGet();
-                            }
-                            if (task == tasks / 2) {
-                              threads.shutdown();
-                            }
-                          }
-                        }))
+            .mapToObj(caller ->
+                new Thread(() -> {
+                  for (int task = caller; task < tasks; task += 4) {
+                    AtomicInteger end = ends.get(task);
+                    try {
+                      fair.execute(
+                          new ReadTask(task % 7, 1, end::incrementAndGet, end::incrementAndGet));
+                    } catch (RejectedExecutionException e) {
+                      end.incrementAndGet();
+                    }
+                    if (task == tasks / 2) {
+                      threads.shutdown();
+                    }
+                  }
+                }))
             .toList();
     callers.forEach(Thread::start);
     for (Thread caller : callers) {

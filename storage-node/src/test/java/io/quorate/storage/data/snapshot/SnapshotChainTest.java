@@ -56,13 +56,12 @@ final class SnapshotChainTest {
     try (SnapshotParts parts = chain.open()) {
       parts
           .rows()
-          .forEachRemaining(
-              row ->
-                  shown.add(
-                      new String(row.key(), StandardCharsets.UTF_8)
-                          + row.versions().stream()
-                              .map(one -> one.isDeleted() ? -one.modRevision() : one.modRevision())
-                              .toList()));
+          .forEachRemaining(row ->
+              shown.add(
+                  new String(row.key(), StandardCharsets.UTF_8)
+                      + row.versions().stream()
+                          .map(one -> one.isDeleted() ? -one.modRevision() : one.modRevision())
+                          .toList()));
     }
     return shown;
   }

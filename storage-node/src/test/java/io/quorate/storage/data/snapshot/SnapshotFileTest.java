@@ -254,16 +254,15 @@ final class SnapshotFileTest {
     write.publish();
     AtomicInteger blocks = new AtomicInteger();
     Path file = directory.resolve("s.qsnap");
-    assertThatThrownBy(
-            () ->
-                SnapshotWriter.write(
-                    store.pin(),
-                    file,
-                    "c",
-                    "g",
-                    5,
-                    BackgroundThrottle.unlimited(),
-                    () -> blocks.incrementAndGet() > 2))
+    assertThatThrownBy(() ->
+            SnapshotWriter.write(
+                store.pin(),
+                file,
+                "c",
+                "g",
+                5,
+                BackgroundThrottle.unlimited(),
+                () -> blocks.incrementAndGet() > 2))
         .isInstanceOf(CancellationException.class);
     assertThat(directory).isEmptyDirectory();
   }

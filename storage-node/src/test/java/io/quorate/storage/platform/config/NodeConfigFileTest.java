@@ -140,10 +140,8 @@ class NodeConfigFileTest {
     }
 
     assertThat(lines.list)
-        .anyMatch(
-            line ->
-                line.getLevel().equals(Level.WARN)
-                    && line.getMessage().startsWith("no master key"));
+        .anyMatch(line ->
+            line.getLevel().equals(Level.WARN) && line.getMessage().startsWith("no master key"));
   }
 
   @Test

@@ -23,11 +23,10 @@ final class WriteBehindTest {
   @Test
   void aSlowDiskLeavesTheOldestStepsToTheKernel() throws InterruptedException {
     Semaphore disk = new Semaphore(0);
-    writer.add(
-        () -> {
-          synced.add(1);
-          disk.acquireUninterruptibly();
-        });
+    writer.add(() -> {
+      synced.add(1);
+      disk.acquireUninterruptibly();
+    });
     assertThat(synced.poll(30, SECONDS)).isEqualTo(1);
 
     add(2, 3, 4, 5);
@@ -39,10 +38,9 @@ final class WriteBehindTest {
 
   @Test
   void aFailedStepDoesNotStopTheNext() throws InterruptedException {
-    writer.add(
-        () -> {
-          throw new UncheckedIOException(new IOException("No space left on device"));
-        });
+    writer.add(() -> {
+      throw new UncheckedIOException(new IOException("No space left on device"));
+    });
     add(1);
     assertThat(synced.poll(30, SECONDS)).isEqualTo(1);
   }

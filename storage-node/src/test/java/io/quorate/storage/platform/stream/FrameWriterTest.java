@@ -87,15 +87,14 @@ class FrameWriterTest {
 
   private void onLoop(Runnable task) throws Exception {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    context.runOnContext(
-        ignored -> {
-          try {
-            task.run();
-            done.complete(null);
-          } catch (RuntimeException | AssertionError e) {
-            done.completeExceptionally(e);
-          }
-        });
+    context.runOnContext(ignored -> {
+      try {
+        task.run();
+        done.complete(null);
+      } catch (RuntimeException | AssertionError e) {
+        done.completeExceptionally(e);
+      }
+    });
     done.get(30, TimeUnit.SECONDS);
   }
 

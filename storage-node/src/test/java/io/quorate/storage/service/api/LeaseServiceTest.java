@@ -111,13 +111,12 @@ class LeaseServiceTest extends SingleNodeTest {
         PublicMethods.LEASE_REVOKE,
         LeaseRevokeRequest.newBuilder().setId(Long.MAX_VALUE).build(),
         "lease_not_found");
-    assertThatThrownBy(
-            () ->
-                cluster.call(
-                    "n1",
-                    PublicMethods.LEASE_GRANT,
-                    LeaseGrantRequest.newBuilder().setTtlMs(5_000).setScope(LOCK).build(),
-                    Tokens.bearer(catalog, "reader")))
+    assertThatThrownBy(() ->
+            cluster.call(
+                "n1",
+                PublicMethods.LEASE_GRANT,
+                LeaseGrantRequest.newBuilder().setTtlMs(5_000).setScope(LOCK).build(),
+                Tokens.bearer(catalog, "reader")))
         .isInstanceOfSatisfying(
             Refused.class, e -> assertThat(e.code()).isEqualTo("permission_denied"));
   }

@@ -75,11 +75,8 @@ class PausedTenantTest extends SingleNodeTest {
   @Test
   void aResumedWatchGetsNoTokenFromRoutesThatItsGroupsReject() {
     WatchRequest resume = WatchRequest.newBuilder().setResumeToken("g1:1,g2:1,g3:250").build();
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .calls()
-                    .first(cluster.addressOf("n1"), PublicMethods.WATCH, resume, owner()))
+    assertThatThrownBy(() ->
+            cluster.calls().first(cluster.addressOf("n1"), PublicMethods.WATCH, resume, owner()))
         .isInstanceOfSatisfying(Refused.class, e -> assertThat(e.code()).isEqualTo("stale_epoch"));
   }
 

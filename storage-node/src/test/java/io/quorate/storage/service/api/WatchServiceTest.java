@@ -48,15 +48,13 @@ class WatchServiceTest extends SingleNodeTest {
     for (WatchResponse response : responses) {
       response
           .getTransactionsList()
-          .forEach(
-              txn ->
-                  txn.getChangesList()
-                      .forEach(
-                          change ->
-                              shown.add(
-                                  change.getKey().toStringUtf8()
-                                      + "="
-                                      + change.getPut().getValue().toStringUtf8())));
+          .forEach(txn ->
+              txn.getChangesList()
+                  .forEach(change ->
+                      shown.add(
+                          change.getKey().toStringUtf8()
+                              + "="
+                              + change.getPut().getValue().toStringUtf8())));
     }
     return shown;
   }
@@ -65,11 +63,9 @@ class WatchServiceTest extends SingleNodeTest {
   void deliversChangesAndResumesOverAllGroups() throws Exception {
     CompletableFuture<List<WatchResponse>> heard = new CompletableFuture<>();
     Thread watcher =
-        new Thread(
-            () ->
-                heard.complete(
-                    watch(
-                        WatchRequest.newBuilder().setPrefix(bytes("w")), txn -> txn.size() >= 4)));
+        new Thread(() ->
+            heard.complete(
+                watch(WatchRequest.newBuilder().setPrefix(bytes("w")), txn -> txn.size() >= 4)));
     // Begin before the watch and go on after it: what comes in between is not to be lost.
     watcher.start();
     List<String> all = new ArrayList<>();
@@ -139,15 +135,14 @@ class WatchServiceTest extends SingleNodeTest {
         WatchRequest.newBuilder().setKey(bytes("a")).setStartRevision(1L << 40),
         "revision_in_future");
     assertRefused(WatchRequest.newBuilder().setStartRevision(1), "invalid_argument");
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .calls()
-                    .all(
-                        cluster.addressOf("n1"),
-                        PublicMethods.WATCH,
-                        WatchRequest.getDefaultInstance(),
-                        Map.of()))
+    assertThatThrownBy(() ->
+            cluster
+                .calls()
+                .all(
+                    cluster.addressOf("n1"),
+                    PublicMethods.WATCH,
+                    WatchRequest.getDefaultInstance(),
+                    Map.of()))
         .isInstanceOfSatisfying(
             Refused.class, e -> assertThat(e.code()).isEqualTo("unauthenticated"));
   }

@@ -86,12 +86,11 @@ class DataStreamTest {
     request.exceptionHandler(e -> {});
     request
         .response()
-        .onSuccess(
-            response -> {
-              response.handler(this::received);
-              response.errorHandler(e -> heard.add("reset"));
-              response.endHandler(ignored -> heard.add("end"));
-            });
+        .onSuccess(response -> {
+          response.handler(this::received);
+          response.errorHandler(e -> heard.add("reset"));
+          response.endHandler(ignored -> heard.add("end"));
+        });
   }
 
   private void received(Buffer batch) {
@@ -197,11 +196,10 @@ class DataStreamTest {
       accepted.connection().closeHandler(disconnected::complete);
 
       // Both sides share this event loop, so the gateway reads nothing before it disconnects.
-      loop.runOnContext(
-          ignored -> {
-            write.answer("x".repeat(1 << 20));
-            loop.runOnContext(later -> stream.connection().close());
-          });
+      loop.runOnContext(ignored -> {
+        write.answer("x".repeat(1 << 20));
+        loop.runOnContext(later -> stream.connection().close());
+      });
 
       get(disconnected.future());
     } finally {

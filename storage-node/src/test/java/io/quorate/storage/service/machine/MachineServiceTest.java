@@ -167,13 +167,13 @@ final class MachineServiceTest {
             Files.writeString(
                 directory.resolve("node.yaml"),
                 """
-        cluster: {name: prod, secret_file: secret, master_key_file: master.key}
-        node: {id: h1, data_dir: data, zone: a, listen: "10.0.0.1:7101", metrics_listen: "10.0.0.1:7201"}
-        peers: {h1: "10.0.0.1:7101"}
-        tls: {certificate: ca.pem, private_key: ca.key, ca: ca.pem}
-        authority: {key_file: ca.key, gateway_hosts: [kv.example]}
-        backup: {s3: {bucket: backups}, key_file: backup.key}
-        """),
+                cluster: {name: prod, secret_file: secret, master_key_file: master.key}
+                node: {id: h1, data_dir: data, zone: a, listen: "10.0.0.1:7101", metrics_listen: "10.0.0.1:7201"}
+                peers: {h1: "10.0.0.1:7101"}
+                tls: {certificate: ca.pem, private_key: ca.key, ca: ca.pem}
+                authority: {key_file: ca.key, gateway_hosts: [kv.example]}
+                backup: {s3: {bucket: backups}, key_file: backup.key}
+                """),
             Map.of());
     authority =
         new NodeAuthority(() -> config, Map.of("AWS_ACCESS_KEY_ID", "id", "OTHER", "secret"));

@@ -51,12 +51,11 @@ final class StuckLocksTest {
     assertThat(findings(stampMs + StuckLocks.STUCK_MS)).isEmpty();
     assertThat(findings(stampMs + StuckLocks.STUCK_MS + 1))
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.getCode()).isEqualTo("locks_stuck");
-              assertThat(finding.toString())
-                  .contains("tenant t1 in g2", "home group g1", "Give g1 a leader");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.getCode()).isEqualTo("locks_stuck");
+          assertThat(finding.toString())
+              .contains("tenant t1 in g2", "home group g1", "Give g1 a leader");
+        });
     assertThat(cluster.open("g2").oldestIntentMs(stampMs + 12_000)).isEqualTo(12_000);
     cluster.heal();
     var unused = await(transfer);
@@ -125,13 +124,12 @@ final class StuckLocksTest {
                 + gauge(registry, "commit_records", "g1"))
         .isZero();
     assertThat(List.of("committed", "aborted", "unknown"))
-        .map(
-            result ->
-                registry
-                    .get("quorate_group_txn_attempts")
-                    .tags("group", "g1", "result", result)
-                    .functionCounter()
-                    .count())
+        .map(result ->
+            registry
+                .get("quorate_group_txn_attempts")
+                .tags("group", "g1", "result", result)
+                .functionCounter()
+                .count())
         .containsExactly(1.0, 1.0, 0.0);
     metrics.forEach(GroupMetrics::close);
   }

@@ -129,11 +129,10 @@ final class Calls implements AutoCloseable {
 
   <Q, R> Told<R> grpc(
       String address, Method<Q, R> method, Q message, @Nullable String authorization) {
-    return told(
-        () ->
-            ENDLESS.contains(method.fullName())
-                ? begun(on -> List.of(on.first(address, method, message, metadata(authorization))))
-                : grpc.all(address, method, message, metadata(authorization)));
+    return told(() ->
+        ENDLESS.contains(method.fullName())
+            ? begun(on -> List.of(on.first(address, method, message, metadata(authorization))))
+            : grpc.all(address, method, message, metadata(authorization)));
   }
 
   /** Reads a stream until there is enough. */

@@ -57,14 +57,13 @@ final class ConcurrentRightsIT {
   @Test
   void additionsToARoleAllSucceedAndUndoNoRevocation() throws Exception {
     inTenant("role create app --read kept --read revoked");
-    together(
-        name -> {
-          if (name.equals("a")) {
-            etcd("role/revoke", "{'role':'app','key':'%s','range_end':'%s'}", "revoked", "revokee");
-          } else {
-            inTenant("role update app --add --read " + name);
-          }
-        });
+    together(name -> {
+      if (name.equals("a")) {
+        etcd("role/revoke", "{'role':'app','key':'%s','range_end':'%s'}", "revoked", "revokee");
+      } else {
+        inTenant("role update app --add --read " + name);
+      }
+    });
     assertThat(get("roles/app").findValuesAsText("prefix"))
         .containsExactlyInAnyOrder("kept", "b", "c", "d");
   }
@@ -81,11 +80,10 @@ final class ConcurrentRightsIT {
     together(name -> etcd("role/add", "{'name':'" + name + "'}"));
     together(name -> etcd("user/grant", "{'user':'member','role':'" + name + "'}"));
     assertThat(get("users/member").required("roles")).hasSize(NAMES.size() + 1);
-    together(
-        name ->
-            etcd(
-                name.equals("a") ? "role/delete" : "user/revoke",
-                name.equals("a") ? "{'role':'a'}" : "{'name':'member','role':'" + name + "'}"));
+    together(name ->
+        etcd(
+            name.equals("a") ? "role/delete" : "user/revoke",
+            name.equals("a") ? "{'role':'a'}" : "{'name':'member','role':'" + name + "'}"));
     assertThat(get("users/member").required("roles")).map(JsonNode::asText).containsOnly("reader");
   }
 
@@ -99,12 +97,11 @@ final class ConcurrentRightsIT {
     inTenant("etcd trust " + directory.resolve("a/ca.pem"));
     JsonNode stale = get("etcd");
     String revoked = stale.requiredAt("/client_cas/0/fingerprint").asText();
-    together(
-        name ->
-            inTenant(
-                name.equals("a")
-                    ? "etcd distrust --yes " + revoked
-                    : "etcd trust --add " + directory.resolve(name + "/ca.pem")));
+    together(name ->
+        inTenant(
+            name.equals("a")
+                ? "etcd distrust --yes " + revoked
+                : "etcd trust --add " + directory.resolve(name + "/ca.pem")));
     assertThat(get("etcd").findValuesAsText("fingerprint")).hasSize(3).doesNotContain(revoked);
     assertThat(ifUnchanged(stale, "PUT", "etcd/client-cas", "{}")).isEqualTo(412);
   }
@@ -158,12 +155,11 @@ final class ConcurrentRightsIT {
     CyclicBarrier start = new CyclicBarrier(NAMES.size());
     List<Callable<String>> tasks = new ArrayList<>();
     for (String name : NAMES) {
-      tasks.add(
-          () -> {
-            start.await();
-            change.make(name);
-            return name;
-          });
+      tasks.add(() -> {
+        start.await();
+        change.make(name);
+        return name;
+      });
     }
     ExecutorService threads = Executors.newFixedThreadPool(NAMES.size());
     try {

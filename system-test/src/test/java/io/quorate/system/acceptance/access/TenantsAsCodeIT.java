@@ -42,31 +42,31 @@ import org.junit.jupiter.api.io.TempDir;
 final class TenantsAsCodeIT {
   private static final String TEAM =
       """
-    tenants:
-      - name: %s
-        shards: 1
-        history_window: 120s
-        quota: {max_bytes: 1GiB, max_keys: 10_000, warn_percent: 80}
-        rates: {requests_per_second: 500}
-        backup_schedule: {cron: "@yearly", time_zone: europe/berlin}
-        roles:
-          - name: billing
-            grants:
-              - {verbs: [write, read], prefix: 010}
-              - {verbs: read, start: "a\\x01", end: {base64: /w==}}
-        users:
-          - {name: ann, roles: [owner]}
-          - {name: no, roles: [reader, billing], service_account: yes, disabled: true}
-    """;
+      tenants:
+        - name: %s
+          shards: 1
+          history_window: 120s
+          quota: {max_bytes: 1GiB, max_keys: 10_000, warn_percent: 80}
+          rates: {requests_per_second: 500}
+          backup_schedule: {cron: "@yearly", time_zone: europe/berlin}
+          roles:
+            - name: billing
+              grants:
+                - {verbs: [write, read], prefix: 010}
+                - {verbs: read, start: "a\\x01", end: {base64: /w==}}
+          users:
+            - {name: ann, roles: [owner]}
+            - {name: no, roles: [reader, billing], service_account: yes, disabled: true}
+      """;
   private static final String ISSUER =
       """
-    issuers:
-      - name: corp
-        url: https://login.example.com
-        audience: quorate
-        single_sign_on: true
-        grants: [{claim: groups, value: dev, tenant: team-29, roles: [billing]}]
-    """;
+      issuers:
+        - name: corp
+          url: https://login.example.com
+          audience: quorate
+          single_sign_on: true
+          grants: [{claim: groups, value: dev, tenant: team-29, roles: [billing]}]
+      """;
 
   @AutoClose private static DevCluster cluster;
   @AutoClose private final QuorateClient client = cluster.client("system");

@@ -120,9 +120,8 @@ final class GrpcServicesIT {
         IntStream.range(100, 700).mapToObj(i -> "grpc-folders/" + i + "/").toList();
     for (String name : List.of("a", "b")) {
       BatchRequest.Builder batch = BatchRequest.newBuilder();
-      folders.forEach(
-          folder ->
-              batch.addOperationsBuilder().getPutBuilder().setKey(copyFromUtf8(folder + name)));
+      folders.forEach(folder ->
+          batch.addOperationsBuilder().getPutBuilder().setKey(copyFromUtf8(folder + name)));
       assertThat(call(PublicMethods.KV_BATCH, batch.build()).getResultsList())
           .allMatch(result -> result.hasPut());
     }

@@ -79,12 +79,11 @@ final class JavaScenarioDriver {
     prefix = newPrefix;
     wrongStates.set(0);
     map = client.kv().liveMap(prefix);
-    map.addListener(
-        update -> {
-          if (LiveBalances.total(update.snapshot()) != 0) {
-            wrongStates.incrementAndGet();
-          }
-        });
+    map.addListener(update -> {
+      if (LiveBalances.total(update.snapshot()) != 0) {
+        wrongStates.incrementAndGet();
+      }
+    });
     return "ok";
   }
 

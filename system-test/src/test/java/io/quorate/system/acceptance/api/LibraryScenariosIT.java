@@ -104,10 +104,9 @@ final class LibraryScenariosIT {
     // The pause shows that all libraries have a write in flight at this gateway when it dies.
     gateway.process().suspend();
     var pending = sendToEach("transfer");
-    each(
-        ledger ->
-            assertThatThrownBy(() -> pending.get(ledger).get(1, TimeUnit.SECONDS))
-                .isInstanceOf(TimeoutException.class));
+    each(ledger ->
+        assertThatThrownBy(() -> pending.get(ledger).get(1, TimeUnit.SECONDS))
+            .isInstanceOf(TimeoutException.class));
     gateway.process().kill();
     each(ledger -> ledger.assertAppliedOnce(pending.get(ledger)));
     each(ledger -> ledger.expect("guarded", "true"));
@@ -119,11 +118,10 @@ final class LibraryScenariosIT {
     // The group of the first shard coordinates the transfers.
     String group = moves.owners(TENANT).get(0);
     String leader = cluster.admin().group(group).leader();
-    duringTransfers(
-        () -> {
-          cluster.node(leader).kill();
-          cluster.awaitServingWithout(leader);
-        });
+    duringTransfers(() -> {
+      cluster.node(leader).kill();
+      cluster.awaitServingWithout(leader);
+    });
     assertThat(cluster.admin().group(group).leader()).isIn(cluster.nodeIds()).isNotEqualTo(leader);
     cluster.node(leader).restart();
     cluster.awaitServing();
@@ -132,38 +130,35 @@ final class LibraryScenariosIT {
   @Test
   void theShardsMove() throws Throwable {
     open(relay.address());
-    duringTransfers(
-        () -> {
-          assertThat(moves.move(TENANT, "g2")).isNotNull();
-          assertThat(moves.owners(TENANT)).containsOnly("g2");
-          assertThat(moves.move(TENANT, "g1", "0-7")).isNotNull();
-        });
+    duringTransfers(() -> {
+      assertThat(moves.move(TENANT, "g2")).isNotNull();
+      assertThat(moves.owners(TENANT)).containsOnly("g2");
+      assertThat(moves.move(TENANT, "g1", "0-7")).isNotNull();
+    });
     assertThat(moves.owners(TENANT)).containsOnly("g1", "g2");
   }
 
   @Test
   void theHistoryIsCompactedWhileTheMapsAreCutOff() throws Exception {
-    each(
-        ledger ->
-            owner
-                .kv()
-                .commit(
-                    Transaction.always()
-                        .increment(ledger.prefix + "old", 5)
-                        .increment(ledger.prefix + "debt", -5)
-                        .build()));
+    each(ledger ->
+        owner
+            .kv()
+            .commit(
+                Transaction.always()
+                    .increment(ledger.prefix + "old", 5)
+                    .increment(ledger.prefix + "debt", -5)
+                    .build()));
     open(relay.address());
     relay.swallow(true);
     String position = owner.kv().scan(ScanRequest.all()).position();
-    each(
-        ledger ->
-            owner
-                .kv()
-                .commit(
-                    Transaction.always()
-                        .delete(ledger.prefix + "old")
-                        .increment(ledger.prefix + "new", 5)
-                        .build()));
+    each(ledger ->
+        owner
+            .kv()
+            .commit(
+                Transaction.always()
+                    .delete(ledger.prefix + "old")
+                    .increment(ledger.prefix + "new", 5)
+                    .build()));
     each(ledger -> owner.kv().increment(ledger.prefix + "new", 0));
     owner.kv().compact(0);
     each(ledger -> assertCompacted(ledger.prefix, position));
@@ -227,13 +222,12 @@ final class LibraryScenariosIT {
   private void duringTransfers(Executable fault) throws Throwable {
     AtomicBoolean hasEnded = new AtomicBoolean();
     List<Future<?>> load =
-        startEach(
-            ledger -> {
-              while (!hasEnded.get()) {
-                ledger.transfer(1);
-              }
-              ledger.transfer(10);
-            });
+        startEach(ledger -> {
+          while (!hasEnded.get()) {
+            ledger.transfer(1);
+          }
+          ledger.transfer(10);
+        });
     try {
       fault.execute();
     } finally {
@@ -256,17 +250,15 @@ final class LibraryScenariosIT {
 
   private List<Future<?>> startEach(Step step) {
     return ledgers.stream()
-        .<Future<?>>map(
-            ledger -> {
-              FutureTask<?> task =
-                  new FutureTask<>(
-                      () -> {
-                        step.run(ledger);
-                        return ledger;
-                      });
-              new Thread(task, ledger.driver.language).start();
-              return task;
-            })
+        .<Future<?>>map(ledger -> {
+          FutureTask<?> task =
+              new FutureTask<>(() -> {
+                step.run(ledger);
+                return ledger;
+              });
+          new Thread(task, ledger.driver.language).start();
+          return task;
+        })
         .toList();
   }
 

@@ -61,15 +61,14 @@ final class LiveBalances implements AutoCloseable {
         () ->
             map.failure()
                 .map(Throwable::toString)
-                .or(
-                    () ->
-                        !totals.isEmpty()
-                                && map.snapshot().values().stream()
-                                    .map(LiveBalances::text)
-                                    .toList()
-                                    .equals(stored)
-                            ? Optional.empty()
-                            : Optional.of("it differs from a scan")));
+                .or(() ->
+                    !totals.isEmpty()
+                            && map.snapshot().values().stream()
+                                .map(LiveBalances::text)
+                                .toList()
+                                .equals(stored)
+                        ? Optional.empty()
+                        : Optional.of("it differs from a scan")));
     assertThat(totals).containsExactly(0L);
   }
 

@@ -175,11 +175,10 @@ final class OpenApiIT {
     // The outcome of a job comes later, and has the same request id.
     assertThat(Json.parse(lines).required("items"))
         .as(example.operationId())
-        .filteredOn(
-            line ->
-                line.required("result")
-                    .asText()
-                    .equals(line.path("details").has("job") ? "begun" : "ok"))
+        .filteredOn(line ->
+            line.required("result")
+                .asText()
+                .equals(line.path("details").has("job") ? "begun" : "ok"))
         .hasSize(1);
   }
 

@@ -46,14 +46,13 @@ final class Relay implements AutoCloseable {
 
   private static void run(Pump pump) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                pump.run();
-              } catch (IOException closed) {
-                // One side has gone, and the other one goes with it.
-              }
-            });
+        new Thread(() -> {
+          try {
+            pump.run();
+          } catch (IOException closed) {
+            // One side has gone, and the other one goes with it.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

@@ -69,12 +69,11 @@ final class RelayedCluster implements AutoCloseable {
                   BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
       exchange
           .getRequestHeaders()
-          .forEach(
-              (name, values) -> {
-                if (!NOT_OURS.contains(name.toLowerCase(Locale.ROOT))) {
-                  values.forEach(value -> request.header(name, value));
-                }
-              });
+          .forEach((name, values) -> {
+            if (!NOT_OURS.contains(name.toLowerCase(Locale.ROOT))) {
+              values.forEach(value -> request.header(name, value));
+            }
+          });
       HttpResponse<byte[]> answer = http.send(request.build(), BodyHandlers.ofByteArray());
       boolean isRouting = exchange.getRequestURI().getPath().equals("/v1/routing");
       byte[] body = isRouting ? relayed(answer.body()) : answer.body();

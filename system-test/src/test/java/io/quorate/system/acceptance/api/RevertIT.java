@@ -163,10 +163,8 @@ final class RevertIT {
                 .call(new PreviewRevert(prefix.getBytes(UTF_8), null, before, false, start, 2));
         assertThat(page.items()).hasSizeLessThanOrEqualTo(2);
         page.items()
-            .forEach(
-                item ->
-                    paged.add(
-                        item.effect() + " " + new String(item.key(), UTF_8).replace(prefix, "")));
+            .forEach(item ->
+                paged.add(item.effect() + " " + new String(item.key(), UTF_8).replace(prefix, "")));
         start = page.nextStart();
       } while (start != null);
       assertThat(paged)

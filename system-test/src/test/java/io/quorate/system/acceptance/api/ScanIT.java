@@ -89,19 +89,18 @@ final class ScanIT {
     http.putAll(keys.stream().collect(Collectors.toMap(key -> key, key -> "0")));
     AtomicBoolean isStopped = new AtomicBoolean();
     FutureTask<Long> writer =
-        new FutureTask<>(
-            () -> {
-              long count = 0;
-              try (KvApi other = new KvApi(cluster)) {
-                while (!isStopped.get()) {
-                  count++;
-                  for (String key : keys) {
-                    other.put(key, Long.toString(count));
-                  }
-                }
+        new FutureTask<>(() -> {
+          long count = 0;
+          try (KvApi other = new KvApi(cluster)) {
+            while (!isStopped.get()) {
+              count++;
+              for (String key : keys) {
+                other.put(key, Long.toString(count));
               }
-              return count;
-            });
+            }
+          }
+          return count;
+        });
     new Thread(writer).start();
     try {
       for (int scan = 0; scan < 100; scan++) {

@@ -183,19 +183,15 @@ final class SelectedKeysIT {
     try (QuorateClient app = cluster.clientBuilder().build()) {
       var unusedSession = app.auth().login(tenant, "app", cluster.password());
 
-      assertThatThrownBy(
-              () ->
-                  app.admin()
-                      .call(
-                          new PreviewRevert(
-                              null, null, before, false, null, null, null, bytes("/r/*/shop/"))))
+      assertThatThrownBy(() ->
+              app.admin()
+                  .call(
+                      new PreviewRevert(
+                          null, null, before, false, null, null, null, bytes("/r/*/shop/"))))
           .hasMessageContaining("do not allow you to read");
-      assertThatThrownBy(
-              () ->
-                  app.admin()
-                      .call(
-                          new StartRevert(
-                              null, null, before, false, null, bytes("/v/", "/s"), null)))
+      assertThatThrownBy(() ->
+              app.admin()
+                  .call(new StartRevert(null, null, before, false, null, bytes("/v/", "/s"), null)))
           .hasMessageContaining("do not allow you to write");
 
       List<byte[]> allowed = bytes("/v/", "/r/pods/shop/");
@@ -211,12 +207,11 @@ final class SelectedKeysIT {
       } while (start != null);
       assertThat(seen)
           .containsExactly("/r/pods/shop/a", "/r/pods/shop/b", "/r/pods/shop/new", "/v/*1", "/v/1");
-      assertThatThrownBy(
-              () ->
-                  app.admin()
-                      .call(
-                          new PreviewRevert(
-                              null, null, before, false, new byte[] {'/', 's'}, 1, allowed, null)))
+      assertThatThrownBy(() ->
+              app.admin()
+                  .call(
+                      new PreviewRevert(
+                          null, null, before, false, new byte[] {'/', 's'}, 1, allowed, null)))
           .hasMessageContaining("invalid start");
 
       String job =
@@ -257,11 +252,10 @@ final class SelectedKeysIT {
   void aSelectionThatCannotBeHonouredIsRejected() throws Exception {
     createTenant(4);
     String backup = backUp();
-    assertThatThrownBy(
-            () ->
-                owner
-                    .admin()
-                    .call(new RestoreInPlace(backup, tenant, null, null, null, List.of(), null)))
+    assertThatThrownBy(() ->
+            owner
+                .admin()
+                .call(new RestoreInPlace(backup, tenant, null, null, null, List.of(), null)))
         .hasMessageContaining("name at least one");
     assertThat(
             run(tenant, "restore in-place " + backup + " " + tenant + " --pattern a/**/ --yes")

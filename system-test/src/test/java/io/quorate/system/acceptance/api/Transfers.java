@@ -65,7 +65,8 @@ final class Transfers implements AutoCloseable {
     String body =
         """
         {"compare":[{"key":"%1$s","op":">=","number":%3$s}],
-         "success":[{"increment":{"key":"%1$s","by":-%3$s}},{"increment":{"key":"%2$s","by":%3$s}}]}"""
+         "success":[{"increment":{"key":"%1$s","by":-%3$s}},{"increment":{"key":"%2$s","by":%3$s}}]}\
+        """
             .formatted(from, to, amount);
     return http.postJson("/v1/txn", body).expect(200).json().required("succeeded").asBoolean();
   }

@@ -91,7 +91,8 @@ final class TxnIT {
         """
         [{'put':{'key':'@#/a','value':'x','if_absent':true}},
          {'increment':{'key':'@#/n','by':5,'if_absent':true}},
-         {'append':{'key':'@#/log','value':'made;'}}]""";
+         {'append':{'key':'@#/log','value':'made;'}}]\
+        """;
     String batch = "{'operations':" + operations.replace('#', 'b') + "}";
     JsonNode first = post("/v1/batch", batch).expect(200).json().required("results");
     assertThat(first.findValuesAsText("status")).containsExactly("201", "201", "201");
@@ -166,7 +167,8 @@ final class TxnIT {
              'success':[{'put':{'key':'@state','value':'open'}},
                         {'increment':{'key':'@n','by':5}},
                         {'append':{'key':'@log','value':'made;'}},
-                        {'get':{'key':'@state'}}]}""");
+                        {'get':{'key':'@state'}}]}\
+            """);
     assertThat(made.required("succeeded").asBoolean()).isTrue();
     long revision = made.required("revision").asLong();
     JsonNode results = made.required("results");
@@ -183,7 +185,8 @@ final class TxnIT {
             {'compare':[{'key':'@state','value':'open'},{'key':'@n','op':'>','version':1}],
              'success':[{'put':{'key':'@state','value':'paid'}}],
              'failure':[{'get':{'key':'@absent'}},{'delete':{'key':'@log'}},
-                        {'delete_range':{'prefix':'@none'}}]}""");
+                        {'delete_range':{'prefix':'@none'}}]}\
+            """);
     assertThat(again.required("succeeded").asBoolean()).isFalse();
     assertThat(again.required("results").get(0).required("get").isNull()).isTrue();
     assertThat(again.required("results").get(1).required("delete").required("deleted").asInt())

@@ -172,10 +172,9 @@ final class ChartTest {
     assertThat(
             tree(chart, "Deployment", "quorate-gateway")
                 .at("/spec/template/spec/containers/0/ports"))
-        .anyMatch(
-            port ->
-                port.path("name").asText().equals("etcd")
-                    && port.path("containerPort").asInt() == 2379);
+        .anyMatch(port ->
+            port.path("name").asText().equals("etcd")
+                && port.path("containerPort").asInt() == 2379);
     assertThat(tree(chart, "NetworkPolicy", "quorate-gateway").findValuesAsText("port"))
         .contains("etcd");
     assertThat(tree(chart, "ConfigMap", "quorate-gateway").at("/data/gateway.yaml").asText())

@@ -153,7 +153,8 @@ final class FakeKubelet {
         path("pods/" + name(pod) + "/status"),
         """
         {"metadata": {"uid": "%s"},
-         "status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "%s"}]}}"""
+         "status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "%s"}]}}\
+        """
             .formatted(uid(pod), phase, isReady ? "True" : "False"));
   }
 

@@ -190,7 +190,8 @@ final class HelmUpgradeIT {
         "POST",
         "/api/v1/namespaces/" + namespace + "/secrets",
         """
-        {"metadata": {"name": "quorate"}, "stringData": {"quorate-node-0.pem": "x"}}""");
+        {"metadata": {"name": "quorate"}, "stringData": {"quorate-node-0.pem": "x"}}\
+        """);
     Map<String, String> errors =
         Map.of(
             "cluster.name=us", "cluster.name can't change from eu to us",

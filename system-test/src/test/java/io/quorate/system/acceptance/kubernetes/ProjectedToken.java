@@ -26,7 +26,8 @@ record ProjectedToken(ControlPlane plane, JsonNode pod, Path volume) {
     String request =
         """
         {"spec": {"audiences": [%s], "expirationSeconds": 600,
-                  "boundObjectRef": {"apiVersion": "v1", "kind": "Pod", "name": %s}}}"""
+                  "boundObjectRef": {"apiVersion": "v1", "kind": "Pod", "name": %s}}}\
+        """
             .formatted(
                 pod.findValue("serviceAccountToken").path("audience"), pod.at("/metadata/name"));
     write(plane.call("POST", path, request).at("/status/token").asText());

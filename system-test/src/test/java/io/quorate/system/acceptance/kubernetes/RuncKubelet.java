@@ -130,7 +130,8 @@ final class RuncKubelet {
         PodBundle.NAMESPACE + "pods/" + bundle.name() + "/status",
         """
         {"metadata": {"uid": "%s"},
-         "status": {"phase": "%s", "podIP": "%s", "conditions": [{"type": "Ready", "status": "%s"}]}}"""
+         "status": {"phase": "%s", "podIP": "%s", "conditions": [{"type": "Ready", "status": "%s"}]}}\
+        """
             .formatted(bundle.uid(), phase, container.address(), ready));
   }
 }

@@ -64,12 +64,11 @@ final class GrpcLockClient implements LockClient {
         .request(
             SocketAddress.inetSocketAddress(cluster.url().getPort(), cluster.url().getHost()),
             method.client())
-        .compose(
-            call -> {
-              call.headers().set("authorization", authorization);
-              call.end(message);
-              return call.response();
-            })
+        .compose(call -> {
+          call.headers().set("authorization", authorization);
+          call.end(message);
+          return call.response();
+        })
         .onComplete(
             response -> {
               response.handler(told -> answer.tryComplete(Optional.of(told)));

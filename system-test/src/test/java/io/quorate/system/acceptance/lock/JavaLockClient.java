@@ -20,13 +20,12 @@ final class JavaLockClient implements LockClient {
       return client
           .locks()
           .tryLock(lock, Duration.ofSeconds(2), Duration.ofSeconds(10))
-          .map(
-              taken ->
-                  new HeldLock(
-                      new String(taken.key(), StandardCharsets.UTF_8),
-                      taken.fencingToken(),
-                      taken::close,
-                      () -> taken.lease().abandon()));
+          .map(taken ->
+              new HeldLock(
+                  new String(taken.key(), StandardCharsets.UTF_8),
+                  taken.fencingToken(),
+                  taken::close,
+                  () -> taken.lease().abandon()));
     } catch (QuorateException e) {
       // A lease of two seconds may end while a busy machine looks away.
       return Optional.empty();

@@ -305,11 +305,10 @@ final class LockIT {
         () ->
             observed
                 .next()
-                .map(
-                    leader ->
-                        leader.fencingToken()
-                            + " "
-                            + new String(leader.value(), StandardCharsets.UTF_8))
+                .map(leader ->
+                    leader.fencingToken()
+                        + " "
+                        + new String(leader.value(), StandardCharsets.UTF_8))
                 .orElse("nobody");
     return result(threads.submit(next));
   }

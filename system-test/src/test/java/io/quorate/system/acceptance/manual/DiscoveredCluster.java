@@ -51,10 +51,10 @@ final class DiscoveredCluster {
             ? "gateway: {listen: '127.0.0.1:%s', metrics_listen: '127.0.0.1:0'}"
                 .formatted(gatewayPort)
             : """
-          node: {id: %s, data_dir: %s, listen: '%s:%s', metrics_listen: '127.0.0.1:0'}
-          bootstrap: {groups: 1, admin_password_hash_file: hash}
-          raft: {election_timeout_ms: 1500}
-          """
+            node: {id: %s, data_dir: %s, listen: '%s:%s', metrics_listen: '127.0.0.1:0'}
+            bootstrap: {groups: 1, admin_password_hash_file: hash}
+            raft: {election_timeout_ms: 1500}
+            """
                 .formatted(id, id, ip(id), nodePort);
     String tls =
         "%s: {certificate: certs/%s.pem, private_key: certs/%s.key, ca: certs/ca.pem}"

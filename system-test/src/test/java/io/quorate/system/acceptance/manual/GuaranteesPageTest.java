@@ -30,10 +30,9 @@ final class GuaranteesPageTest {
 
     assertThat(sections.subList(1, sections.size()))
         .isNotEmpty()
-        .allSatisfy(
-            section ->
-                assertThat(TEST.matcher(section).results().map(name -> name.group(1) + ".java"))
-                    .isNotEmpty()
-                    .allMatch(files::contains));
+        .allSatisfy(section ->
+            assertThat(TEST.matcher(section).results().map(name -> name.group(1) + ".java"))
+                .isNotEmpty()
+                .allMatch(files::contains));
   }
 }

@@ -54,14 +54,10 @@ final class SiteBuildIT {
     try (Stream<Path> files = Files.walk(site.html())) {
       assertThat(files.filter(file -> file.toString().endsWith(".html")))
           .isNotEmpty()
-          .allSatisfy(
-              page ->
-                  assertThat(
-                          forbidden
-                              .matcher(Files.readString(page))
-                              .results()
-                              .map(MatchResult::group))
-                      .isEmpty());
+          .allSatisfy(page ->
+              assertThat(
+                      forbidden.matcher(Files.readString(page)).results().map(MatchResult::group))
+                  .isEmpty());
     }
   }
 

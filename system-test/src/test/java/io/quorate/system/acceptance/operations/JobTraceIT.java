@@ -94,11 +94,10 @@ final class JobTraceIT {
     assertThat(steps("restartNodes", "cluster.restart"))
         .filteredOn(step -> step.getName().equals("restart the node"))
         .singleElement()
-        .satisfies(
-            step -> {
-              assertThat(step.getStartTimeUnixNano() / 1_000_000).isLessThanOrEqualTo(beforeMs);
-              assertThat(step.getEndTimeUnixNano() / 1_000_000).isGreaterThan(afterMs);
-            });
+        .satisfies(step -> {
+          assertThat(step.getStartTimeUnixNano() / 1_000_000).isLessThanOrEqualTo(beforeMs);
+          assertThat(step.getEndTimeUnixNano() / 1_000_000).isGreaterThan(afterMs);
+        });
   }
 
   /** Waits for a job's span, checks its parent, and returns its children. */

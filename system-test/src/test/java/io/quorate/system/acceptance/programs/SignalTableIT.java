@@ -114,11 +114,11 @@ final class SignalTableIT {
     try (BackgroundCommand run =
         start(
             """
-          exec $Q run --prefix pool/ --watch --debounce 0s --transparent --stop-timeout 2m -- sh -c '
-            (until [ -e go$A ]; do sleep 0.1; done) &
-            trap "echo draining $A; wait $!; echo worker \\$?; exit 7" TERM
-            echo ready $A; wait'
-          """)) {
+            exec $Q run --prefix pool/ --watch --debounce 0s --transparent --stop-timeout 2m -- sh -c '
+              (until [ -e go$A ]; do sleep 0.1; done) &
+              trap "echo draining $A; wait $!; echo worker \\$?; exit 7" TERM
+              echo ready $A; wait'
+            """)) {
       run.awaitOutput("ready 1");
       client.kv().put("pool/a", "2".getBytes(UTF_8));
       run.awaitOutput("draining 1");
@@ -143,9 +143,9 @@ final class SignalTableIT {
     try (BackgroundCommand lock =
         start(
             """
-          exec setpriv --bounding-set -sys_ptrace $Q lock other --stop-timeout 1s -- sh -c '
-            (trap "" TERM; setpriv --reuid 65534 env -i sh -c "echo pid \\$\\$.; exec sleep 900" &); read line'
-          """)) {
+            exec setpriv --bounding-set -sys_ptrace $Q lock other --stop-timeout 1s -- sh -c '
+              (trap "" TERM; setpriv --reuid 65534 env -i sh -c "echo pid \\$\\$.; exec sleep 900" &); read line'
+            """)) {
       lock.awaitOutput(".");
       ProcessHandle orphan =
           ProcessHandle.of(Long.parseLong(lock.output().replaceAll("\\D", ""))).orElseThrow();
@@ -163,13 +163,13 @@ final class SignalTableIT {
     try (BackgroundCommand run =
         start(
             """
-          exec unshare --pid --kill-child --mount-proc $Q run --prefix none/ --allow-empty --watch --transparent -- sh -c '
-            for i in $(seq 20); do
-              orphan=$(sleep 0.1 & echo $!)
-              while [ -e /proc/$orphan ]; do sleep 0.05; done
-            done
-            echo reaped; exec sleep 900'
-          """)) {
+            exec unshare --pid --kill-child --mount-proc $Q run --prefix none/ --allow-empty --watch --transparent -- sh -c '
+              for i in $(seq 20); do
+                orphan=$(sleep 0.1 & echo $!)
+                while [ -e /proc/$orphan ]; do sleep 0.05; done
+              done
+              echo reaped; exec sleep 900'
+            """)) {
       run.awaitOutput("reaped");
       run.process().children().forEach(ProcessHandle::destroy);
       assertThat(run.awaitExit()).isEqualTo(143);

@@ -70,15 +70,13 @@ final class WebLoad implements AutoCloseable {
   long mostFailing() {
     List<Outage> all = List.copyOf(outages);
     return all.stream()
-        .mapToLong(
-            one ->
-                all.stream()
-                    .filter(
-                        other ->
-                            other.fromNanos <= one.fromNanos && one.fromNanos <= other.untilNanos)
-                    .map(Outage::port)
-                    .distinct()
-                    .count())
+        .mapToLong(one ->
+            all.stream()
+                .filter(
+                    other -> other.fromNanos <= one.fromNanos && one.fromNanos <= other.untilNanos)
+                .map(Outage::port)
+                .distinct()
+                .count())
         .max()
         .orElse(0);
   }

@@ -77,10 +77,9 @@ final class ReleasedDataIT {
         Json.parse(Files.readString(RELEASE.file(expectedFile))).required("items")) {
       assertThat(items)
           .as("%s", expected)
-          .anyMatch(
-              item ->
-                  expected.properties().stream()
-                      .allMatch(member -> member.getValue().equals(item.get(member.getKey()))));
+          .anyMatch(item ->
+              expected.properties().stream()
+                  .allMatch(member -> member.getValue().equals(item.get(member.getKey()))));
     }
   }
 }

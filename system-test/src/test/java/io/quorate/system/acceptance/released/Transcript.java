@@ -108,12 +108,11 @@ final class Transcript {
   private static void collect(JsonNode node, String pointer, Set<String> members) {
     if (node.isObject()) {
       node.fields()
-          .forEachRemaining(
-              member -> {
-                String inner = pointer + "/" + member.getKey();
-                members.add(inner);
-                collect(member.getValue(), inner, members);
-              });
+          .forEachRemaining(member -> {
+            String inner = pointer + "/" + member.getKey();
+            members.add(inner);
+            collect(member.getValue(), inner, members);
+          });
     } else if (node.isArray()) {
       node.forEach(element -> collect(element, pointer + "/0", members));
     }

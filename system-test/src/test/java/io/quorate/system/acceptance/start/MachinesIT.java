@@ -123,11 +123,10 @@ final class MachinesIT {
     assertThat(jobs.findParents("job_id"))
         .filteredOn(job -> job.path("kind").asText().equals("node.rejoin"))
         .singleElement()
-        .satisfies(
-            job -> {
-              assertThat(job.required("state").asText()).isEqualTo("ok");
-              assertThat(Instant.parse(job.required("ended_at").asText())).isBefore(joined);
-            });
+        .satisfies(job -> {
+          assertThat(job.required("state").asText()).isEqualTo("ok");
+          assertThat(Instant.parse(job.required("ended_at").asText())).isBefore(joined);
+        });
   }
 
   private Command.Ended on(String machine, String command)

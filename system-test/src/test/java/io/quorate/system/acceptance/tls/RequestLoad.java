@@ -38,20 +38,19 @@ public final class RequestLoad implements AutoCloseable {
       String key = "/v1/kv/load/" + i;
       HttpConnection connection = new HttpConnection(cluster.url(), TIMEOUT_MS);
       boolean isKept = i < 2;
-      add(
-          number -> {
-            byte[] value = Integer.toString(number).getBytes(StandardCharsets.UTF_8);
-            String token = cluster.session().authorization();
-            expect(connection.send("PUT", key, value, "Authorization", token), 200, 201);
-            Response read = connection.send("GET", key, new byte[0], "Authorization", token);
-            expect(read, 200, 200);
-            if (!read.text().equals(Integer.toString(number))) {
-              throw new IOException("read " + read.text() + " after writing " + number);
-            }
-            if (!isKept) {
-              connection.close();
-            }
-          });
+      add(number -> {
+        byte[] value = Integer.toString(number).getBytes(StandardCharsets.UTF_8);
+        String token = cluster.session().authorization();
+        expect(connection.send("PUT", key, value, "Authorization", token), 200, 201);
+        Response read = connection.send("GET", key, new byte[0], "Authorization", token);
+        expect(read, 200, 200);
+        if (!read.text().equals(Integer.toString(number))) {
+          throw new IOException("read " + read.text() + " after writing " + number);
+        }
+        if (!isKept) {
+          connection.close();
+        }
+      });
     }
     return this;
   }
@@ -59,14 +58,11 @@ public final class RequestLoad implements AutoCloseable {
   /** One that signs in before each request, so that its tokens are always the newest. */
   RequestLoad withSignIns() {
     HttpConnection connection = new HttpConnection(cluster.url(), TIMEOUT_MS);
-    add(
-        number -> {
-          String token = cluster.signIn("default").authorization();
-          expect(
-              connection.send("GET", "/v1/auth/whoami", new byte[0], "Authorization", token),
-              200,
-              200);
-        });
+    add(number -> {
+      String token = cluster.signIn("default").authorization();
+      expect(
+          connection.send("GET", "/v1/auth/whoami", new byte[0], "Authorization", token), 200, 200);
+    });
     return this;
   }
 
@@ -74,13 +70,12 @@ public final class RequestLoad implements AutoCloseable {
   RequestLoad with(QuorateClient.Builder builder) {
     QuorateClient client = builder.build();
     var unused = client.auth().login("default", "admin", cluster.password());
-    add(
-        number -> {
-          var written = client.kv().put("load/java", new byte[] {(byte) number});
-          if (client.kv().get("load/java").isEmpty()) {
-            throw new IOException("nothing there after " + written);
-          }
-        });
+    add(number -> {
+      var written = client.kv().put("load/java", new byte[] {(byte) number});
+      if (client.kv().get("load/java").isEmpty()) {
+        throw new IOException("nothing there after " + written);
+      }
+    });
     return this;
   }
 

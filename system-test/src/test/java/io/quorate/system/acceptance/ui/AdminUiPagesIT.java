@@ -76,40 +76,44 @@ final class AdminUiPagesIT {
           resume(init.headers['Last-Event-ID'] ?? '');
           return response;
         };
-      }""";
+      }\
+      """;
 
   /** Counts the rows of tiles that end before the right edge of their grid. */
   private static final String TILE_HOLES =
       """
-    () => [...document.querySelectorAll('.figures')].flatMap((grid) => {
-      const boxes = [...grid.children].map((tile) => tile.getBoundingClientRect());
-      const edge = grid.getBoundingClientRect().right;
-      return boxes.filter((box, i) => boxes[i + 1]?.top !== box.top && edge - box.right > 2);
-    }).length""";
+      () => [...document.querySelectorAll('.figures')].flatMap((grid) => {
+        const boxes = [...grid.children].map((tile) => tile.getBoundingClientRect());
+        const edge = grid.getBoundingClientRect().right;
+        return boxes.filter((box, i) => boxes[i + 1]?.top !== box.top && edge - box.right > 2);
+      }).length\
+      """;
 
   /** The most primary buttons that the page, or one dialog above it, shows. */
   private static final String PRIMARY_BUTTONS =
       """
-    () => {
-      const places = [...document.querySelectorAll('.primary')]
-        .filter((button) => button.checkVisibility()).map((button) => button.closest('dialog'));
-      return Math.max(0, ...places.map((place) => places.filter((other) => other === place).length));
-    }""";
+      () => {
+        const places = [...document.querySelectorAll('.primary')]
+          .filter((button) => button.checkVisibility()).map((button) => button.closest('dialog'));
+        return Math.max(0, ...places.map((place) => places.filter((other) => other === place).length));
+      }\
+      """;
 
   /** Gives a chart one sample, and returns the opacity of the pixel where it belongs. */
   private static final String DRAW_ONE_SAMPLE =
       """
-    async () => {
-      const chart = document.createElement('q-chart');
-      const values = [null, null, null, 498, null, null, null, null];
-      Object.assign(chart, {from: 7, axis: [7, 84], step: 11, series: [{name: 'p99', values}]});
-      document.querySelector('main').append(chart);
-      await chart.updateComplete;
-      await new Promise(requestAnimationFrame);
-      const {plot} = chart;
-      const pixel = plot.ctx.getImageData(plot.valToPos(40, 'x', true) - 1, plot.valToPos(498, 'y', true) - 1, 2, 2);
-      return Math.min(pixel.data[3], pixel.data[7], pixel.data[11], pixel.data[15]);
-    }""";
+      async () => {
+        const chart = document.createElement('q-chart');
+        const values = [null, null, null, 498, null, null, null, null];
+        Object.assign(chart, {from: 7, axis: [7, 84], step: 11, series: [{name: 'p99', values}]});
+        document.querySelector('main').append(chart);
+        await chart.updateComplete;
+        await new Promise(requestAnimationFrame);
+        const {plot} = chart;
+        const pixel = plot.ctx.getImageData(plot.valToPos(40, 'x', true) - 1, plot.valToPos(498, 'y', true) - 1, 2, 2);
+        return Math.min(pixel.data[3], pixel.data[7], pixel.data[11], pixel.data[15]);
+      }\
+      """;
 
   private static Chromium chromium;
 
@@ -199,7 +203,8 @@ final class AdminUiPagesIT {
         200,
         """
         {"name":"%s","state":"active","shards":16,"created_at":"2026-01-01T00:00:00Z",
-         "expires_at":"2026-01-08T00:00:00Z","quota":{"max_keys":1000000000,"max_bytes":1000000000}}""");
+         "expires_at":"2026-01-08T00:00:00Z","quota":{"max_keys":1000000000,"max_bytes":1000000000}}\
+        """);
     screen.open("/ui/tenants").waitForText("Restored copy, expires");
     check("many-tenants" + suffix);
     stubList(
@@ -207,7 +212,8 @@ final class AdminUiPagesIT {
         1_000,
         """
         {"job_id":"1000","kind":"backup.create","target":"backup/%1$s","description":"Back up %1$s","subject":"%1$s",
-         "state":"failed","error":"%1$s","started_at":"2026-01-01T00:00:00Z","ended_at":"2026-01-01T00:00:09Z"}""");
+         "state":"failed","error":"%1$s","started_at":"2026-01-01T00:00:00Z","ended_at":"2026-01-01T00:00:09Z"}\
+        """);
     screen.open("/ui/jobs").waitForText("Show more of 1,000");
     check("many-jobs" + suffix);
     screen.page.getByLabel("Filter by").fill("w999");
@@ -313,12 +319,13 @@ final class AdminUiPagesIT {
         .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.ATTACHED));
     screen.page.evaluate(
         """
-    async ([name, tenant]) => {
-      const {request} = await import(new URL('api/api.js', document.querySelector('script[src]').src));
-      const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
-      await request('POST', `/v1/locks/${name}?lease=${lease}`);
-      await request('POST', `/admin/v1/backups?tenant=${tenant}`);
-    }""",
+        async ([name, tenant]) => {
+          const {request} = await import(new URL('api/api.js', document.querySelector('script[src]').src));
+          const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
+          await request('POST', `/v1/locks/${name}?lease=${lease}`);
+          await request('POST', `/admin/v1/backups?tenant=${tenant}`);
+        }\
+        """,
         List.of(user, tenant));
     checkPagesWith(tenant, "long-owner" + suffix, "", "access", "backups", "audit");
     checkPagesWith(user, "long-owner" + suffix, "leases");
@@ -601,8 +608,9 @@ final class AdminUiPagesIT {
 
     String both =
         """
-    {"enabled":true,"reason":"job 7 is running","moves":[{"group":"g2","from":"n1","to":"n4","size_bytes":9000000,"reason":"the disk of n1 is nearly full"}],
-     "jobs":[{"job_id":"7","state":"running","started_at":"2026-01-01T00:00:00Z","description":"Move g1 from n3 to n4 (autopilot: n3 has been silent for 15m)"}]}""";
+        {"enabled":true,"reason":"job 7 is running","moves":[{"group":"g2","from":"n1","to":"n4","size_bytes":9000000,"reason":"the disk of n1 is nearly full"}],
+         "jobs":[{"job_id":"7","state":"running","started_at":"2026-01-01T00:00:00Z","description":"Move g1 from n3 to n4 (autopilot: n3 has been silent for 15m)"}]}\
+        """;
     screen.page.route(
         url -> url.contains("/v1/autopilot"),
         route -> route.fulfill(new Route.FulfillOptions().setBody(both)));

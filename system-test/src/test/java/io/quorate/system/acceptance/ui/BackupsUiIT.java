@@ -192,7 +192,8 @@ final class BackupsUiIT {
         """
         {"kind":"in_place","created_at":"2026-01-01T00:00:00Z","keys":9,"size_bytes":9,"estimated_seconds":1,
          "warning":"transactions over several groups can be torn","tenants":[%s],
-         "comparison":{"changes":{"undeleted":0,"overwritten":0,"deleted":2,"skipped":0}}}"""
+         "comparison":{"changes":{"undeleted":0,"overwritten":0,"deleted":2,"skipped":0}}}\
+        """
             .formatted(tenants));
     screen.page.setViewportSize(Screen.WIDE, 800);
     open("system").chooseInFirstRow("Restore in place…");
@@ -223,7 +224,8 @@ final class BackupsUiIT {
                 text => {
                   const box = text.getBoundingClientRect();
                   return [box.top + 2, box.bottom - 2].every((y) => text.contains(document.elementFromPoint(box.left + 2, y)));
-                }""");
+                }\
+                """);
   }
 
   @Test
@@ -241,7 +243,8 @@ final class BackupsUiIT {
                           "key_ids":["k1"],"gaps":2,"recent_gaps":1,"recent_gap_ms":2000,"ranges":[
                            {"from":"2027-01-01T09:00:00Z","to":"2027-01-01T10:40:00Z","backup_id":"b1","gap_after":"missing"},
                            {"from":"2027-01-01T11:00:00Z","to":"2027-01-01T11:30:00Z","backup_id":"b2","gap_after":"pause"},
-                           {"from":"2027-01-01T11:30:02Z","to":"2027-01-01T11:50:00Z","backup_id":"b2","gap_after":"pending"}]}]}""")));
+                           {"from":"2027-01-01T11:30:02Z","to":"2027-01-01T11:50:00Z","backup_id":"b2","gap_after":"pending"}]}]}\
+                        """)));
 
     open("system")
         .waitForText(
@@ -333,7 +336,8 @@ final class BackupsUiIT {
         """
         {"kind":"in_place","created_at":"2026-01-01T00:00:00Z","keys":9,"size_bytes":9,"replaced_keys":7,
          "estimated_seconds":1,"comparison":{"keys":null,"incomplete":"no time",
-         "changes":{"undeleted":0,"overwritten":0,"deleted":0,"skipped":0}}}""");
+         "changes":{"undeleted":0,"overwritten":0,"deleted":0,"skipped":0}}}\
+        """);
     open("system").chooseInFirstRow("Restore in place…");
     screen.waitForText("It is not known which keys would change: no time.");
     screen.waitForText("Up to 7 current keys can be changed or deleted.");

@@ -35,23 +35,20 @@ final class ExampleTraffic implements AutoCloseable {
 
   private void start(DevCluster cluster, String tenant, Duration pause, Duration period) {
     clients.add(
-        threads.submit(
-            () -> {
-              try (QuorateClient client = cluster.client(tenant)) {
-                for (int key = 1; !isClosed; key++) {
-                  client.kv().put("sessions/" + key, "{\"cart\":[]}".repeat(500).getBytes(UTF_8));
-                  for (int i = 0; i < READS_PER_WRITE; i++) {
-                    var unused =
-                        client
-                            .kv()
-                            .get("sessions/" + (1 + ThreadLocalRandom.current().nextInt(key)));
-                    double wave = Math.sin(2 * Math.PI * System.nanoTime() / period.toNanos());
-                    TimeUnit.NANOSECONDS.sleep((long) (pause.toNanos() * (1.5 + wave / 2)));
-                  }
-                }
+        threads.submit(() -> {
+          try (QuorateClient client = cluster.client(tenant)) {
+            for (int key = 1; !isClosed; key++) {
+              client.kv().put("sessions/" + key, "{\"cart\":[]}".repeat(500).getBytes(UTF_8));
+              for (int i = 0; i < READS_PER_WRITE; i++) {
+                var unused =
+                    client.kv().get("sessions/" + (1 + ThreadLocalRandom.current().nextInt(key)));
+                double wave = Math.sin(2 * Math.PI * System.nanoTime() / period.toNanos());
+                TimeUnit.NANOSECONDS.sleep((long) (pause.toNanos() * (1.5 + wave / 2)));
               }
-              return null;
-            }));
+            }
+          }
+          return null;
+        }));
   }
 
   /** Stops the traffic, and fails if a request has failed. */

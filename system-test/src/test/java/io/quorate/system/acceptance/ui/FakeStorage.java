@@ -71,16 +71,15 @@ final class FakeStorage {
   /** Advances all nodes at once, so that replicas that are asked together agree. */
   private static void grow(TestCluster state, long step) {
     synchronized (state) {
-      state.nodes.forEach(
-          (nodeId, node) -> {
-            node.setUptimeMs(5_000_000 + step * STEP_MS)
-                .setDiskFreeBytes(61 * GIB)
-                .setDiskTotalBytes(100 * GIB);
-            for (ReplicaStatus.Builder replica : node.getReplicasBuilderList()) {
-              long position = state.groups.indexOf(replica.getGroupId());
-              grow(replica, nodeId, 120_000 + position * 7_919 + step * (3 + position));
-            }
-          });
+      state.nodes.forEach((nodeId, node) -> {
+        node.setUptimeMs(5_000_000 + step * STEP_MS)
+            .setDiskFreeBytes(61 * GIB)
+            .setDiskTotalBytes(100 * GIB);
+        for (ReplicaStatus.Builder replica : node.getReplicasBuilderList()) {
+          long position = state.groups.indexOf(replica.getGroupId());
+          grow(replica, nodeId, 120_000 + position * 7_919 + step * (3 + position));
+        }
+      });
     }
   }
 

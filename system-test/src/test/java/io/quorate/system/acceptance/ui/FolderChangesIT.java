@@ -79,12 +79,11 @@ final class FolderChangesIT {
         .browse()
         .changes(prefix.getBytes(UTF_8), false, null, pageKeys)
         .flatMap(page -> page.items().stream())
-        .map(
-            item ->
-                item.author().user()
-                    + (item.keys().get(0).isDeletion() ? " deleted " : " put ")
-                    + item.keys().size()
-                    + (item.continues() ? "+" : ""))
+        .map(item ->
+            item.author().user()
+                + (item.keys().get(0).isDeletion() ? " deleted " : " put ")
+                + item.keys().size()
+                + (item.continues() ? "+" : ""))
         .toList();
   }
 

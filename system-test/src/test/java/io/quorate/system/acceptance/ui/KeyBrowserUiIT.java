@@ -110,12 +110,11 @@ final class KeyBrowserUiIT {
     kv.put("list/large", "x".repeat(512 << 10));
     putWith("ttl=2h", "list/session", "ada");
     List<Request> reads = new ArrayList<>();
-    screen.page.onRequest(
-        request -> {
-          if (request.url().matches(".*/v1/(kv|batch).*")) {
-            reads.add(request);
-          }
-        });
+    screen.page.onRequest(request -> {
+      if (request.url().matches(".*/v1/(kv|batch).*")) {
+        reads.add(request);
+      }
+    });
     open("prefix=list/");
 
     assertThat(row("orders/")).contains("1,000+ keys");

@@ -85,12 +85,11 @@ final class LiveKeysUiIT {
   /** The watches that the page has open. */
   private Set<Request> watches() {
     Set<Request> open = new HashSet<>();
-    screen.page.onRequest(
-        request -> {
-          if (request.url().contains("/v1/watch")) {
-            open.add(request);
-          }
-        });
+    screen.page.onRequest(request -> {
+      if (request.url().contains("/v1/watch")) {
+        open.add(request);
+      }
+    });
     screen.page.onRequestFailed(open::remove);
     screen.page.onRequestFinished(open::remove);
     return open;
@@ -102,7 +101,8 @@ final class LiveKeysUiIT {
         (value) => {
           Object.defineProperty(document, 'hidden', {value, configurable: true});
           document.dispatchEvent(new Event('visibilitychange'));
-        }""",
+        }\
+        """,
         isHidden);
   }
 
@@ -167,12 +167,11 @@ final class LiveKeysUiIT {
     open("prefix=burst/&key=burst/a");
     waitFor(".follows", "Live");
     List<String> scans = new ArrayList<>();
-    screen.page.onRequest(
-        request -> {
-          if (request.url().contains("/v1/kv?")) {
-            scans.add(request.url());
-          }
-        });
+    screen.page.onRequest(request -> {
+      if (request.url().contains("/v1/kv?")) {
+        scans.add(request.url());
+      }
+    });
 
     long startNanos = System.nanoTime();
     for (int i = 1; i <= 300; i++) {
@@ -190,12 +189,11 @@ final class LiveKeysUiIT {
     open("prefix=busy/");
     waitFor(".follows", "Live");
     List<Long> scanNanos = new ArrayList<>();
-    screen.page.onRequest(
-        request -> {
-          if (request.url().contains("/v1/kv?")) {
-            scanNanos.add(System.nanoTime());
-          }
-        });
+    screen.page.onRequest(request -> {
+      if (request.url().contains("/v1/kv?")) {
+        scanNanos.add(System.nanoTime());
+      }
+    });
 
     long deadlineNanos = System.nanoTime() + Duration.ofMinutes(2).toNanos();
     while (scanNanos.size() < 5) {

@@ -174,18 +174,16 @@ final class ManualSiteIT {
     var context = screen.page.context();
     context.onWebError(error -> problems.add(error.error()));
     // Chromium reports violations of the policy, and failed requests, on the console.
-    context.onConsoleMessage(
-        message -> {
-          if (message.type().equals("error")) {
-            problems.add(message.text() + " at " + message.location());
-          }
-        });
-    context.onRequest(
-        request -> {
-          if (!request.url().startsWith(root + "/") && !request.url().startsWith("blob:")) {
-            problems.add("a request for " + request.url());
-          }
-        });
+    context.onConsoleMessage(message -> {
+      if (message.type().equals("error")) {
+        problems.add(message.text() + " at " + message.location());
+      }
+    });
+    context.onRequest(request -> {
+      if (!request.url().startsWith(root + "/") && !request.url().startsWith("blob:")) {
+        problems.add("a request for " + request.url());
+      }
+    });
     return screen.open(path);
   }
 }

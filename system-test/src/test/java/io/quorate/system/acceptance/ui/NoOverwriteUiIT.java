@@ -230,7 +230,8 @@ final class NoOverwriteUiIT {
     String consul =
         """
         [{"key": "in/c", "flags": 42, "value": "S8O2bG4="},
-         {"Key": "in/d", "Flags": 0, "Value": null}]""";
+         {"Key": "in/d", "Flags": 0, "Value": null}]\
+        """;
     screen.button("Import…").click();
     Map.of(
             "db:\n  host: a", "The file is in another format.",
@@ -238,11 +239,10 @@ final class NoOverwriteUiIT {
             "{\"in/a\": 1}", "--map --json-values",
             "{\"header\":{\"revision\":2},\"kvs\":[]}", "an export of etcd",
             "[{\"key\":\"a\",\"flags\":0,\"value\":\"?\"}]", "Record 1 must have flags and a value")
-        .forEach(
-            (text, error) -> {
-              preview(text, StandardCharsets.UTF_8);
-              screen.waitForText(error);
-            });
+        .forEach((text, error) -> {
+          preview(text, StandardCharsets.UTF_8);
+          screen.waitForText(error);
+        });
     preview("{\n  \"in/a\": \"1\",\n  \"in/b\": \"Århus\"\n}", StandardCharsets.UTF_16);
     screen.button("Write 2 keys").click();
     screen.button("Close").click();

@@ -22,27 +22,24 @@ final class PathProxy {
     int port =
         vertx
             .createHttpServer()
-            .requestHandler(
-                request -> {
-                  if (!request.uri().startsWith(path + "/")) {
-                    request.response().setStatusCode(404).end();
-                    return;
-                  }
-                  String uri = request.uri().substring(path.length());
-                  request
-                      .body()
-                      .compose(
-                          body ->
-                              client
-                                  .request(request.method(), gatewayPort, "127.0.0.1", uri)
-                                  .compose(
-                                      forwarded -> {
-                                        forwarded.headers().setAll(request.headers());
-                                        return forwarded.send(body);
-                                      })
-                                  .compose(response -> relay(response, request)))
-                      .onFailure(failure -> request.connection().close());
-                })
+            .requestHandler(request -> {
+              if (!request.uri().startsWith(path + "/")) {
+                request.response().setStatusCode(404).end();
+                return;
+              }
+              String uri = request.uri().substring(path.length());
+              request
+                  .body()
+                  .compose(body ->
+                      client
+                          .request(request.method(), gatewayPort, "127.0.0.1", uri)
+                          .compose(forwarded -> {
+                            forwarded.headers().setAll(request.headers());
+                            return forwarded.send(body);
+                          })
+                          .compose(response -> relay(response, request)))
+                  .onFailure(failure -> request.connection().close());
+            })
             .listen(0, "127.0.0.1")
             .toCompletionStage()
             .toCompletableFuture()

@@ -314,14 +314,15 @@ final class TeamPagesIT {
     Object copied =
         screen.page.evaluate(
             """
-    async () => {
-      const load = (name) => import(new URL(name, document.querySelector('script[src]').src));
-      const [{exchange, request}, {copyOver}] = await Promise.all(['api/api.js', 'backups/differences.js'].map(load));
-      const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
-      await request('POST', '/v1/batch', {operations: [{put: {key: 'held/a', value: 'new', lease}}]});
-      const items = ['held/a', 'held/b'].map((key) => ({key, value: 'old'}));
-      return (await copyOver(exchange, async () => Response.json({items}), 'held/', true)).copied;
-    }""");
+            async () => {
+              const load = (name) => import(new URL(name, document.querySelector('script[src]').src));
+              const [{exchange, request}, {copyOver}] = await Promise.all(['api/api.js', 'backups/differences.js'].map(load));
+              const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
+              await request('POST', '/v1/batch', {operations: [{put: {key: 'held/a', value: 'new', lease}}]});
+              const items = ['held/a', 'held/b'].map((key) => ({key, value: 'old'}));
+              return (await copyOver(exchange, async () => Response.json({items}), 'held/', true)).copied;
+            }\
+            """);
 
     assertThat(copied).isEqualTo(1);
     assertThat(kv.scan("held/")).isEqualTo(Map.of("held/a", "new", "held/b", "old"));

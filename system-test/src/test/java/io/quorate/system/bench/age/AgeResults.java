@@ -26,16 +26,15 @@ public final class AgeResults {
           cell("After the warm-up, %s made %,d changes.", system.name(), system.warmChanges()));
       system
           .trends()
-          .forEach(
-              (title, trend) -> {
-                if (trend.lastToFirst() > LISTED_GROWTH) {
-                  table.add(
-                      title + suffix,
-                      Trend.format(trend.at(1)),
-                      Trend.format(trend.at(Trend.TENTHS)),
-                      cell("%.2f ×", trend.lastToFirst()));
-                }
-              });
+          .forEach((title, trend) -> {
+            if (trend.lastToFirst() > LISTED_GROWTH) {
+              table.add(
+                  title + suffix,
+                  Trend.format(trend.at(1)),
+                  Trend.format(trend.at(Trend.TENTHS)),
+                  cell("%.2f ×", trend.lastToFirst()));
+            }
+          });
     }
     return table;
   }
@@ -47,10 +46,9 @@ public final class AgeResults {
   /** Prints a verdict on each of Quorate's figures, and returns whether all are level. */
   public boolean judge() {
     Map<String, Trend> trends = systems.get(0).trends();
-    trends.forEach(
-        (title, trend) ->
-            System.out.println(
-                cell("%s  %-38s %s", trend.isLevel() ? "level" : "GROWS", title, trend.growth())));
+    trends.forEach((title, trend) ->
+        System.out.println(
+            cell("%s  %-38s %s", trend.isLevel() ? "level" : "GROWS", title, trend.growth())));
     return trends.values().stream().allMatch(Trend::isLevel);
   }
 }

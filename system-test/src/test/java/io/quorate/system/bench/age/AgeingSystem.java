@@ -51,10 +51,9 @@ final class AgeingSystem {
     liveDataCheck.run();
     footprint.sampleMemory(sizesOf(tenth));
     trends()
-        .forEach(
-            (title, trend) ->
-                System.out.println(
-                    cell("  %-8s %-38s %9s", name, title, Trend.format(trend.at(tenth)))));
+        .forEach((title, trend) ->
+            System.out.println(
+                cell("  %-8s %-38s %9s", name, title, Trend.format(trend.at(tenth)))));
     lastReading = ThreadTimes.of(footprint.pids());
   }
 

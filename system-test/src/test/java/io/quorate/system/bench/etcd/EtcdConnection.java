@@ -106,17 +106,15 @@ public final class EtcdConnection implements AutoCloseable {
             GrpcMessageDecoder.<R>decoder(prototype));
     Map<String, String> sent = headers.get();
     Promise<R> response = Promise.promise();
-    context.runOnContext(
-        now ->
-            client
-                .request(address, called)
-                .compose(
-                    call -> {
-                      call.headers().addAll(sent);
-                      return exchange.apply(call);
-                    })
-                .timeout(2, TimeUnit.MINUTES)
-                .onComplete(response));
+    context.runOnContext(now ->
+        client
+            .request(address, called)
+            .compose(call -> {
+              call.headers().addAll(sent);
+              return exchange.apply(call);
+            })
+            .timeout(2, TimeUnit.MINUTES)
+            .onComplete(response));
     return response.future().toCompletionStage().toCompletableFuture().join();
   }
 

@@ -120,17 +120,16 @@ public final class FleetResults {
             "Resident memory, MiB",
             "Remark");
     notes.forEach(table::note);
-    rows.forEach(
-        (measured, cells) -> {
-          List<String> row =
-              new ArrayList<>(
-                  List.of(
-                      Integer.toString(measured.planes()),
-                      measured.part().title,
-                      measured.system().title));
-          row.addAll(cells);
-          table.add(row.toArray(String[]::new));
-        });
+    rows.forEach((measured, cells) -> {
+      List<String> row =
+          new ArrayList<>(
+              List.of(
+                  Integer.toString(measured.planes()),
+                  measured.part().title,
+                  measured.system().title));
+      row.addAll(cells);
+      table.add(row.toArray(String[]::new));
+    });
     return table;
   }
 

@@ -53,10 +53,8 @@ record GatewayMemory(long heapBytes, long nativeBytes) {
         .matcher(mappings)
         .results()
         .filter(mapping -> !mapping.group(2).equals("x"))
-        .filter(
-            mapping ->
-                generations.stream()
-                    .noneMatch(generation -> contains(generation, mapping.group(1))))
+        .filter(mapping ->
+            generations.stream().noneMatch(generation -> contains(generation, mapping.group(1))))
         .mapToLong(mapping -> Long.parseLong(mapping.group(3)) << 10)
         .sum();
   }

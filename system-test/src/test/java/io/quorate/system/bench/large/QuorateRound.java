@@ -158,11 +158,10 @@ public final class QuorateRound {
     Path pipe = cluster.data().resolve("records");
     Command.run(List.of("mkfifo", pipe.toString()), Map.of(), Await.PATIENCE).orFail();
     FutureTask<Boolean> writing =
-        new FutureTask<>(
-            () -> {
-              dataset.write(pipe);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          dataset.write(pipe);
+          return true;
+        });
     Thread writer = new Thread(writing, "records");
     writer.setDaemon(true);
     Map<String, String> environment = signIn();

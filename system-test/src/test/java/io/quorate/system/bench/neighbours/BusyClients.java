@@ -45,11 +45,10 @@ final class BusyClients implements AutoCloseable {
   }
 
   void run(Duration length) throws Exception {
-    during(
-        () -> {
-          Thread.sleep(length.toMillis());
-          return length;
-        });
+    during(() -> {
+      Thread.sleep(length.toMillis());
+      return length;
+    });
   }
 
   /** Runs a turn for as long as the action takes, and returns the action's result. */
@@ -59,11 +58,10 @@ final class BusyClients implements AutoCloseable {
     List<Future<?>> running = new ArrayList<>();
     for (BusyLoad.Client client : clients) {
       running.add(
-          threads.submit(
-              () -> {
-                loop(client, stop);
-                return client;
-              }));
+          threads.submit(() -> {
+            loop(client, stop);
+            return client;
+          }));
     }
     T result;
     try {

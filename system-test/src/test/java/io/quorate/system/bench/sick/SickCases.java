@@ -93,21 +93,20 @@ public final class SickCases {
             "Changes of leader",
             "etcd: longest stop",
             "etcd: writes late in the fault");
-    quorate.forEach(
-        (sickCase, seen) -> {
-          Observation other = etcd.get(sickCase.inEtcd());
-          String absent = SickEtcd.canSuffer(sickCase.sickness()) ? "–" : "can't be injected";
-          table.add(
-              sickCase.sickness().label(),
-              sickCase.victim(),
-              seen.stopCell(),
-              seen.speedBefore(),
-              seen.speedLate(),
-              seen.namedCell(),
-              seen.leaderCell(),
-              other == null ? absent : other.stopCell(),
-              other == null ? "–" : other.speedLate());
-        });
+    quorate.forEach((sickCase, seen) -> {
+      Observation other = etcd.get(sickCase.inEtcd());
+      String absent = SickEtcd.canSuffer(sickCase.sickness()) ? "–" : "can't be injected";
+      table.add(
+          sickCase.sickness().label(),
+          sickCase.victim(),
+          seen.stopCell(),
+          seen.speedBefore(),
+          seen.speedLate(),
+          seen.namedCell(),
+          seen.leaderCell(),
+          other == null ? absent : other.stopCell(),
+          other == null ? "–" : other.speedLate());
+    });
     return table;
   }
 
@@ -116,12 +115,11 @@ public final class SickCases {
     List<String> problems = new ArrayList<>();
     quorate.forEach(
         (sickCase, seen) -> seen.problems().forEach(text -> problems.add(sickCase + ": " + text)));
-    etcd.forEach(
-        (sickCase, seen) -> {
-          if (seen.effect().isEmpty()) {
-            problems.add("etcd: " + sickCase + ": " + Observation.NO_EFFECT);
-          }
-        });
+    etcd.forEach((sickCase, seen) -> {
+      if (seen.effect().isEmpty()) {
+        problems.add("etcd: " + sickCase + ": " + Observation.NO_EFFECT);
+      }
+    });
     return problems;
   }
 }

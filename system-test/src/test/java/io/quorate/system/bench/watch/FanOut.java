@@ -70,11 +70,10 @@ public final class FanOut {
       List<Histogram> latencies = new ArrayList<>();
       Subject.Load load =
           length -> {
-            watches.ask(
-                () -> {
-                  arrivals.countFrom(writes.written());
-                  return true;
-                });
+            watches.ask(() -> {
+              arrivals.countFrom(writes.written());
+              return true;
+            });
             LoadResult puts = writes.run(length);
             watches.awaitAll(writes.written());
             latencies.add(watches.ask(() -> arrivals.latencies().copy()));

@@ -49,11 +49,10 @@ final class Sockets {
                   }
                 })
             .connect(url.getHost(), url.getPort())
-            .addListener(
-                connected -> {
-                  if (!connected.isSuccess()) {
-                    failed.accept("can't connect to " + url + ": " + connected.cause());
-                  }
-                });
+            .addListener(connected -> {
+              if (!connected.isSuccess()) {
+                failed.accept("can't connect to " + url + ": " + connected.cause());
+              }
+            });
   }
 }

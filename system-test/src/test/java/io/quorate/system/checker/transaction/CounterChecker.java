@@ -28,12 +28,11 @@ public final class CounterChecker {
       byKey.computeIfAbsent(increment.key(), key -> new ArrayList<>()).add(increment);
     }
     List<String> found = new ArrayList<>();
-    byKey.forEach(
-        (key, increments) -> {
-          found.addAll(twins(increments));
-          found.addAll(turnedAround(increments));
-          found.addAll(miscounted(key, increments, stored.get(key)));
-        });
+    byKey.forEach((key, increments) -> {
+      found.addAll(twins(increments));
+      found.addAll(turnedAround(increments));
+      found.addAll(miscounted(key, increments, stored.get(key)));
+    });
     return found;
   }
 

@@ -84,17 +84,16 @@ final class Observations {
 
   private void judgeReads(Transaction reader, View view) {
     view.before()
-        .forEach(
-            (key, read) -> {
-              KeyOrder order = order(key);
-              if (!order.beginsWith(read)) {
-                add(
-                    Kind.INCOMPATIBLE_ORDER,
-                    reader + " read " + key + " as " + read + ", others as " + order.values());
-              } else if (!read.isEmpty()) {
-                judgeLast(reader, key, read.get(read.size() - 1));
-              }
-            });
+        .forEach((key, read) -> {
+          KeyOrder order = order(key);
+          if (!order.beginsWith(read)) {
+            add(
+                Kind.INCOMPATIBLE_ORDER,
+                reader + " read " + key + " as " + read + ", others as " + order.values());
+          } else if (!read.isEmpty()) {
+            judgeLast(reader, key, read.get(read.size() - 1));
+          }
+        });
   }
 
   private void judgeLast(Transaction reader, String key, long last) {
@@ -112,17 +111,16 @@ final class Observations {
   /** Of what a transaction appended to a key, a beginning is seen, in its order. */
   private void judgeOwnAppends(Transaction transaction, View view) {
     view.appended()
-        .forEach(
-            (key, own) -> {
-              KeyOrder order = order(key);
-              Set<Long> unseen = new HashSet<>(own);
-              List<Long> seen = order.values().stream().filter(unseen::remove).toList();
-              if (!seen.equals(own.subList(0, seen.size()))) {
-                add(
-                    Kind.INCOMPATIBLE_ORDER,
-                    transaction + " appended " + own + " to " + key + ", seen as " + seen);
-              }
-            });
+        .forEach((key, own) -> {
+          KeyOrder order = order(key);
+          Set<Long> unseen = new HashSet<>(own);
+          List<Long> seen = order.values().stream().filter(unseen::remove).toList();
+          if (!seen.equals(own.subList(0, seen.size()))) {
+            add(
+                Kind.INCOMPATIBLE_ORDER,
+                transaction + " appended " + own + " to " + key + ", seen as " + seen);
+          }
+        });
   }
 
   private void add(Kind kind, String explanation) {

@@ -44,24 +44,23 @@ public final class TransactionChecker {
       observations
           .view(writer)
           .appended()
-          .forEach(
-              (key, values) -> {
-                Transaction reader = lastRead.get(key);
-                if (!writer.isCommitted()
-                    || reader == null
-                    || reader.calledNanos() <= writer.returnedNanos()) {
-                  return;
-                }
-                for (long value : values) {
-                  if (!observations.order(key).contains(value)) {
-                    lost.add(
-                        new Anomaly(
-                            Anomaly.Kind.LOST_APPEND,
-                            "%s, which %s appended to %s, is in no read, not even of %s"
-                                .formatted(value, writer, key, reader)));
-                  }
-                }
-              });
+          .forEach((key, values) -> {
+            Transaction reader = lastRead.get(key);
+            if (!writer.isCommitted()
+                || reader == null
+                || reader.calledNanos() <= writer.returnedNanos()) {
+              return;
+            }
+            for (long value : values) {
+              if (!observations.order(key).contains(value)) {
+                lost.add(
+                    new Anomaly(
+                        Anomaly.Kind.LOST_APPEND,
+                        "%s, which %s appended to %s, is in no read, not even of %s"
+                            .formatted(value, writer, key, reader)));
+              }
+            }
+          });
     }
     return lost;
   }

@@ -59,12 +59,11 @@ final class GapChecker {
       Map<String, Put> expected,
       List<String> found) {
     gap.end()
-        .forEach(
-            (group, end) -> {
-              if (span.start().getOrDefault(group, 0L) < end) {
-                found.add(scope + ": read anew what is older, " + span.start() + ": " + gap);
-              }
-            });
+        .forEach((group, end) -> {
+          if (span.start().getOrDefault(group, 0L) < end) {
+            found.add(scope + ": read anew what is older, " + span.start() + ": " + gap);
+          }
+        });
     Set<String> keys = new TreeSet<>(expected.keySet());
     keys.addAll(span.base().keySet());
     for (String key : keys) {

@@ -28,19 +28,18 @@ final class LeaseEventChecker {
       MergedHistory told, ExpiryTimes ends, String prefix, Function<String, String> groupOf) {
     Map<String, Set<Long>> revisions = new TreeMap<>();
     Map<String, List<State>> statesOf = new HashMap<>(told.byKey(prefix));
-    statesOf.forEach(
-        (key, states) -> {
-          for (int i = 1; i < states.size(); i++) {
-            if (states.get(i) instanceof Deleted deleted && states.get(i - 1) instanceof Put put) {
-              String lease = ends.onlyLeaseOf(put.value());
-              if (lease != null) {
-                revisions
-                    .computeIfAbsent(lease + " in " + groupOf.apply(key), l -> new TreeSet<>())
-                    .add(deleted.modRevision());
-              }
-            }
+    statesOf.forEach((key, states) -> {
+      for (int i = 1; i < states.size(); i++) {
+        if (states.get(i) instanceof Deleted deleted && states.get(i - 1) instanceof Put put) {
+          String lease = ends.onlyLeaseOf(put.value());
+          if (lease != null) {
+            revisions
+                .computeIfAbsent(lease + " in " + groupOf.apply(key), l -> new TreeSet<>())
+                .add(deleted.modRevision());
           }
-        });
+        }
+      }
+    });
     return revisions.entrySet().stream()
         .filter(lease -> lease.getValue().size() > 1)
         .map(lease -> "keys of lease " + lease.getKey() + " ended at " + lease.getValue())

@@ -75,23 +75,21 @@ public final class MergedHistory {
     for (WatchEvent event : span.events()) {
       told.computeIfAbsent(event.group(), group -> new HashMap<>()).put(event.revision(), event);
     }
-    byGroup.forEach(
-        (group, history) -> {
-          // A stream of one key tells of one group only.
-          long start = span.start().getOrDefault(group, Long.MAX_VALUE);
-          long end = gap == null ? Long.MAX_VALUE : gap.end().getOrDefault(group, 0L);
-          if (start < end) {
-            history
-                .subMap(start, false, end, true)
-                .forEach(
-                    (revision, changes) ->
-                        judgeRevision(
-                            scope,
-                            group + ":" + revision,
-                            changes,
-                            told.getOrDefault(group, Map.of()).get(revision)));
-          }
-        });
+    byGroup.forEach((group, history) -> {
+      // A stream of one key tells of one group only.
+      long start = span.start().getOrDefault(group, Long.MAX_VALUE);
+      long end = gap == null ? Long.MAX_VALUE : gap.end().getOrDefault(group, 0L);
+      if (start < end) {
+        history
+            .subMap(start, false, end, true)
+            .forEach((revision, changes) ->
+                judgeRevision(
+                    scope,
+                    group + ":" + revision,
+                    changes,
+                    told.getOrDefault(group, Map.of()).get(revision)));
+      }
+    });
   }
 
   private void judgeRevision(
@@ -120,22 +118,19 @@ public final class MergedHistory {
   /** The rows under a prefix that there were at these revisions of the groups. */
   Map<String, Put> rowsAt(Map<String, Long> revisions, String prefix) {
     Map<String, Put> rows = new TreeMap<>();
-    revisions.forEach(
-        (group, revision) ->
-            byGroup
-                .getOrDefault(group, new TreeMap<>())
-                .headMap(revision, true)
-                .values()
-                .forEach(
-                    changes ->
-                        changes.forEach(
-                            (key, state) -> {
-                              if (!(state instanceof Put put)) {
-                                rows.remove(key);
-                              } else if (key.startsWith(prefix)) {
-                                rows.put(key, put);
-                              }
-                            })));
+    revisions.forEach((group, revision) ->
+        byGroup
+            .getOrDefault(group, new TreeMap<>())
+            .headMap(revision, true)
+            .values()
+            .forEach(changes ->
+                changes.forEach((key, state) -> {
+                  if (!(state instanceof Put put)) {
+                    rows.remove(key);
+                  } else if (key.startsWith(prefix)) {
+                    rows.put(key, put);
+                  }
+                })));
     return rows;
   }
 
@@ -144,12 +139,11 @@ public final class MergedHistory {
     Map<String, List<State>> keys = new TreeMap<>();
     for (NavigableMap<Long, Map<String, State>> history : byGroup.values()) {
       for (Map<String, State> changes : history.values()) {
-        changes.forEach(
-            (key, state) -> {
-              if (key.startsWith(prefix)) {
-                keys.computeIfAbsent(key, k -> new ArrayList<>()).add(state);
-              }
-            });
+        changes.forEach((key, state) -> {
+          if (key.startsWith(prefix)) {
+            keys.computeIfAbsent(key, k -> new ArrayList<>()).add(state);
+          }
+        });
       }
     }
     return keys;
@@ -159,12 +153,11 @@ public final class MergedHistory {
   Map<String, String> last(String prefix) {
     Map<String, String> last = new TreeMap<>();
     byKey(prefix)
-        .forEach(
-            (key, states) -> {
-              if (states.get(states.size() - 1) instanceof Put put) {
-                last.put(key, put.value());
-              }
-            });
+        .forEach((key, states) -> {
+          if (states.get(states.size() - 1) instanceof Put put) {
+            last.put(key, put.value());
+          }
+        });
     return last;
   }
 }

@@ -37,14 +37,13 @@ public final class TransactionEventChecker {
     Set<String> counters = increments.stream().map(Increment::key).collect(Collectors.toSet());
     Map<Step.Append, Long> revisions = new HashMap<>();
     List<String> found = new ArrayList<>();
-    statesOf.forEach(
-        (key, states) -> {
-          if (counters.contains(key)) {
-            judgeCounter(key, states, found);
-          } else {
-            readList(key, states, revisions, found);
-          }
-        });
+    statesOf.forEach((key, states) -> {
+      if (counters.contains(key)) {
+        judgeCounter(key, states, found);
+      } else {
+        readList(key, states, revisions, found);
+      }
+    });
     for (Increment increment : increments) {
       Long value = increment.value();
       if (value != null && statesOf.getOrDefault(increment.key(), List.of()).size() < value) {

@@ -79,18 +79,16 @@ public final class WatchJudge {
   private static List<String> ends(MergedHistory told, String prefix, Map<String, String> stored) {
     List<String> found = new ArrayList<>();
     Map<String, String> last = told.last(prefix);
-    last.forEach(
-        (key, value) -> {
-          if (!value.equals(stored.get(key))) {
-            found.add(key + " holds " + stored.get(key) + ", told last was " + value);
-          }
-        });
-    stored.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix) && !last.containsKey(key)) {
-            found.add(key + " holds " + value + ", told last was nothing");
-          }
-        });
+    last.forEach((key, value) -> {
+      if (!value.equals(stored.get(key))) {
+        found.add(key + " holds " + stored.get(key) + ", told last was " + value);
+      }
+    });
+    stored.forEach((key, value) -> {
+      if (key.startsWith(prefix) && !last.containsKey(key)) {
+        found.add(key + " holds " + value + ", told last was nothing");
+      }
+    });
     return found;
   }
 

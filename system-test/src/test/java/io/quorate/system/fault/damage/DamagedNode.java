@@ -132,10 +132,9 @@ final class DamagedNode {
         () -> cluster.admin().groups(),
         groups ->
             groups.stream()
-                .allMatch(
-                    group ->
-                        group.state().equals("healthy")
-                            && group.members().size() == cluster.nodeIds().size()));
+                .allMatch(group ->
+                    group.state().equals("healthy")
+                        && group.members().size() == cluster.nodeIds().size()));
     Await.untilTrue(
         "no job is running",
         () ->

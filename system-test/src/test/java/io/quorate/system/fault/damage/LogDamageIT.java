@@ -84,12 +84,11 @@ final class LogDamageIT {
   @Test
   @LongTest
   void lostLog() throws Exception {
-    isRefusedAfter(
-        files -> {
-          Path log = files.logDirectory();
-          Distribution.deleteTree(log);
-          return "removed " + log;
-        });
+    isRefusedAfter(files -> {
+      Path log = files.logDirectory();
+      Distribution.deleteTree(log);
+      return "removed " + log;
+    });
   }
 
   @Test
@@ -127,12 +126,11 @@ final class LogDamageIT {
     NodeFiles.copy(log, old);
     victim.start();
     victim.awaitWhole();
-    isRefusedAfter(
-        files -> {
-          Distribution.deleteTree(log);
-          Files.move(old, log);
-          return "put an old copy of " + log + " back";
-        });
+    isRefusedAfter(files -> {
+      Distribution.deleteTree(log);
+      Files.move(old, log);
+      return "put an old copy of " + log + " back";
+    });
   }
 
   @Test

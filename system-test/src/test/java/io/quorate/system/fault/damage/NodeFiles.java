@@ -27,11 +27,10 @@ public record NodeFiles(Path data) {
 
   /** Of a group's newest snapshot and its increments. */
   List<Path> savedState(String groupId) throws IOException {
-    return files(
-        path ->
-            isOf(path, groupId)
-                && (relative(path).contains("/snapshot/snapshot_")
-                    || relative(path).contains("/increments/")));
+    return files(path ->
+        isOf(path, groupId)
+            && (relative(path).contains("/snapshot/snapshot_")
+                || relative(path).contains("/increments/")));
   }
 
   List<Path> segments() throws IOException {

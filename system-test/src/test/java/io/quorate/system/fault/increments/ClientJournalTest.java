@@ -45,14 +45,13 @@ final class ClientJournalTest {
     assertThat(entries.resends()).isEqualTo(Map.of("answer lost", 1));
     assertThat(entries.answered())
         .singleElement()
-        .satisfies(
-            increment -> {
-              assertThat(increment.client()).isEqualTo(7);
-              assertThat(increment.key()).isEqualTo("count/{c}");
-              assertThat(increment.calledNanos()).isEqualTo(20);
-              assertThat(increment.returnedNanos()).isEqualTo(25);
-              assertThat(increment.value()).isEqualTo(1);
-            });
+        .satisfies(increment -> {
+          assertThat(increment.client()).isEqualTo(7);
+          assertThat(increment.key()).isEqualTo("count/{c}");
+          assertThat(increment.calledNanos()).isEqualTo(20);
+          assertThat(increment.returnedNanos()).isEqualTo(25);
+          assertThat(increment.value()).isEqualTo(1);
+        });
   }
 
   @Test

@@ -79,11 +79,10 @@ public final class IncrementClient {
       int number = i;
       Thread thread = new Thread(() -> work(number, new Random(seed + number)), "client-" + i);
       // A failure in any thread ends the process at once.
-      thread.setUncaughtExceptionHandler(
-          (failed, e) -> {
-            e.printStackTrace();
-            Runtime.getRuntime().halt(3);
-          });
+      thread.setUncaughtExceptionHandler((failed, e) -> {
+        e.printStackTrace();
+        Runtime.getRuntime().halt(3);
+      });
       thread.start();
       running.add(thread);
     }

@@ -26,6 +26,7 @@ final class IncrementsTest {
             | Retries | 1,043 |
             | Increments acknowledged | 9,999 of 10,000 |
             | Sum of the counters | 10,000 |
-            | Problems | lost one; and two |""");
+            | Problems | lost one; and two |\
+            """);
   }
 }

@@ -67,10 +67,9 @@ final class DiskError implements Fault {
         List<AdminApi.Finding> findings = context.cluster().admin(gateway).findings();
         boolean isSaid =
             findings.stream()
-                .anyMatch(
-                    finding ->
-                        finding.severity().equals("error")
-                            && (finding.subject() + finding.message()).contains(victim));
+                .anyMatch(finding ->
+                    finding.severity().equals("error")
+                        && (finding.subject() + finding.message()).contains(victim));
         return isSaid ? Optional.empty() : Optional.of("findings: " + findings);
       } catch (IOException e) {
         last = e;

@@ -240,28 +240,26 @@ final class BrokenLinkIT {
 
   private void record(String name, String row, Map<String, Long> times, long limitMs) {
     System.out.println("cut " + name + ": " + times);
-    times.forEach(
-        (column, ms) -> {
-          limits
-              .assertThat(ms)
-              .as(column + " at " + name)
-              .isLessThan(column.equals(REVOCATION) ? REVOKED_MS : limitMs);
-          longest.computeIfAbsent(row, first -> new HashMap<>()).merge(column, ms, Math::max);
-        });
+    times.forEach((column, ms) -> {
+      limits
+          .assertThat(ms)
+          .as(column + " at " + name)
+          .isLessThan(column.equals(REVOCATION) ? REVOKED_MS : limitMs);
+      longest.computeIfAbsent(row, first -> new HashMap<>()).merge(column, ms, Math::max);
+    });
   }
 
   private void printTable() {
     List<String> columns = Stream.concat(LinkLoad.KINDS.stream(), Stream.of(REVOCATION)).toList();
     ResultTable table =
         new ResultTable(Stream.concat(Stream.of("Cut"), columns.stream()).toArray(String[]::new));
-    longest.forEach(
-        (row, times) -> {
-          Stream<String> cells =
-              columns.stream()
-                  .map(times::get)
-                  .map(ms -> ms == null ? "" : ResultTable.cell("%.1f s", ms / 1e3));
-          table.add(Stream.concat(Stream.of(row), cells).toArray(String[]::new));
-        });
+    longest.forEach((row, times) -> {
+      Stream<String> cells =
+          columns.stream()
+              .map(times::get)
+              .map(ms -> ms == null ? "" : ResultTable.cell("%.1f s", ms / 1e3));
+      table.add(Stream.concat(Stream.of(row), cells).toArray(String[]::new));
+    });
     System.out.println(table.text());
   }
 }

@@ -132,19 +132,17 @@ final class BusyGroupsIT {
         assertRuns(node);
         node.sample();
         node.values("quorate_group_revision_total")
-            .forEach(
-                (group, revision) ->
-                    progress.merge(
-                        group,
-                        new Progress(revision, now),
-                        (old, next) -> next.revision() > old.revision() ? next : old));
+            .forEach((group, revision) ->
+                progress.merge(
+                    group,
+                    new Progress(revision, now),
+                    (old, next) -> next.revision() > old.revision() ? next : old));
       }
       progress.remove("meta");
-      progress.forEach(
-          (group, last) ->
-              assertThat(Duration.ofNanos(now - last.sinceNanos()))
-                  .as("time since group %s applied a write", group)
-                  .isLessThan(STALL));
+      progress.forEach((group, last) ->
+          assertThat(Duration.ofNanos(now - last.sinceNanos()))
+              .as("time since group %s applied a write", group)
+              .isLessThan(STALL));
     }
   }
 

@@ -57,12 +57,11 @@ final class Findings {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    violations.forEach(
-        (judge, all) -> {
-          String first = all.get(0);
-          text.append("\n  ").append(judge).append(" (").append(all.size()).append("): ");
-          text.append(first, 0, Math.min(first.length(), 1_500));
-        });
+    violations.forEach((judge, all) -> {
+      String first = all.get(0);
+      text.append("\n  ").append(judge).append(" (").append(all.size()).append("): ");
+      text.append(first, 0, Math.min(first.length(), 1_500));
+    });
     return text.toString();
   }
 }

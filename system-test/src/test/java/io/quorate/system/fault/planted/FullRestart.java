@@ -46,15 +46,14 @@ final class FullRestart implements Scenario {
       }
       cluster.awaitServing();
       terms(cluster)
-          .forEach(
-              (group, term) -> {
-                long old = before.getOrDefault(group, 0L);
-                if (term <= old) {
-                  findings.add(
-                      Detector.TERMS,
-                      group + ": a leader of term " + old + ", and after it one of term " + term);
-                }
-              });
+          .forEach((group, term) -> {
+            long old = before.getOrDefault(group, 0L);
+            if (term <= old) {
+              findings.add(
+                  Detector.TERMS,
+                  group + ": a leader of term " + old + ", and after it one of term " + term);
+            }
+          });
       ledger.judge(findings);
     }
     ReplicaComparison.judge(cluster, findings);

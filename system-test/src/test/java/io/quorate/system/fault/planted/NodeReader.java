@@ -58,12 +58,11 @@ final class NodeReader implements AutoCloseable {
     Future<Result> answer =
         client
             .request(node, PublicMethods.KV_GET.client())
-            .compose(
-                call -> {
-                  call.headers().set("authorization", authorization);
-                  call.end(request);
-                  return call.response().compose(NodeReader::result);
-                });
+            .compose(call -> {
+              call.headers().set("authorization", authorization);
+              call.end(request);
+              return call.response().compose(NodeReader::result);
+            });
     Result result;
     try {
       result = answer.toCompletionStage().toCompletableFuture().get(TIMEOUT_MS, MILLISECONDS);
@@ -77,19 +76,16 @@ final class NodeReader implements AutoCloseable {
 
   private static Future<Result> result(GrpcClientResponse<GetRequest, GetResponse> response) {
     Promise<Result> result = Promise.promise();
-    response.handler(
-        findings ->
-            result.tryComplete(
-                new Result.Found(
-                    findings.getKv().getValue().toStringUtf8(),
-                    findings.getKv().getModRevision())));
+    response.handler(findings ->
+        result.tryComplete(
+            new Result.Found(
+                findings.getKv().getValue().toStringUtf8(), findings.getKv().getModRevision())));
     response.exceptionHandler(error -> result.tryComplete(new Result.Unknown(error.toString())));
-    response.endHandler(
-        end ->
-            result.tryComplete(
-                response.status() == GrpcStatus.NOT_FOUND
-                    ? new Result.Absent()
-                    : new Result.Unknown(response.status() + " " + response.statusMessage())));
+    response.endHandler(end ->
+        result.tryComplete(
+            response.status() == GrpcStatus.NOT_FOUND
+                ? new Result.Absent()
+                : new Result.Unknown(response.status() + " " + response.statusMessage())));
     return result.future();
   }
 

@@ -53,9 +53,8 @@ final class OneFollower implements Scenario {
       // Each member: a follower compares, and stops, a moment after its leader has.
       if (revision != null
           && group.members().stream()
-              .anyMatch(
-                  member ->
-                      !member.state().equals("failed") && member.verifiedRevision() < revision)) {
+              .anyMatch(member ->
+                  !member.state().equals("failed") && member.verifiedRevision() < revision)) {
         return Optional.of(group + ", written up to " + revision);
       }
     }

@@ -154,9 +154,8 @@ final class StalledUndo {
                   kind,
                   isOk ? "succeeded" : "failed",
                   stories.stream()
-                      .filter(
-                          story ->
-                              !Objects.equals(found.get(story.key()), expected.get(story.key())))
+                      .filter(story ->
+                          !Objects.equals(found.get(story.key()), expected.get(story.key())))
                       .toList()));
     }
     Await.until(

@@ -94,10 +94,9 @@ final class TenantHistory {
     keys.addAll(one.keySet());
     keys.removeAll(ignored);
     return keys.stream()
-        .allMatch(
-            key ->
-                Objects.equals(state.get(key), one.get(key))
-                    || Objects.equals(state.get(key), other.get(key)));
+        .allMatch(key ->
+            Objects.equals(state.get(key), one.get(key))
+                || Objects.equals(state.get(key), other.get(key)));
   }
 
   /** Says for a report when the tenant had a state, relative to an instant, or how it differs. */

@@ -251,27 +251,25 @@ final class SlowLinkIT {
     for (int i = 0; i < CLIENTS; i++) {
       String there = Bank.transfer(account(0, i), account(1, i), 1).toString();
       String back = Bank.transfer(account(1, i), account(0, i), 1).toString();
-      clients.add(
-          () -> {
-            long committed = 0;
-            try (KvApi kv = new KvApi(cluster.url("gw1"), session)) {
-              while (!stop.get()) {
-                Response response = kv.postJson("/v1/txn", committed % 2 == 0 ? there : back);
-                committed += response.status() == 200 ? 1 : 0;
-              }
-            }
-            return committed;
-          });
+      clients.add(() -> {
+        long committed = 0;
+        try (KvApi kv = new KvApi(cluster.url("gw1"), session)) {
+          while (!stop.get()) {
+            Response response = kv.postJson("/v1/txn", committed % 2 == 0 ? there : back);
+            committed += response.status() == 200 ? 1 : 0;
+          }
+        }
+        return committed;
+      });
     }
     clients.add(() -> writeChain(stop));
-    clients.add(
-        () -> {
-          while (!stop.get()) {
-            quiet.write();
-            TimeUnit.MILLISECONDS.sleep(QUIET_MS);
-          }
-          return 0L;
-        });
+    clients.add(() -> {
+      while (!stop.get()) {
+        quiet.write();
+        TimeUnit.MILLISECONDS.sleep(QUIET_MS);
+      }
+      return 0L;
+    });
     return clients.stream().map(threads::submit).toList();
   }
 

@@ -138,13 +138,9 @@ final class TransactionFaultIT {
     long startMs = System.currentTimeMillis();
     List<TransactionLoad> loads =
         LongStream.range(seed * LOADS, (seed + 1) * LOADS)
-            .mapToObj(
-                id ->
-                    new TransactionLoad(
-                        endpoints,
-                        TransactionCalls.keys("r" + id),
-                        TransactionLoad.Reach.ANY_KEYS,
-                        id))
+            .mapToObj(id ->
+                new TransactionLoad(
+                    endpoints, TransactionCalls.keys("r" + id), TransactionLoad.Reach.ANY_KEYS, id))
             .toList();
     Backup backup;
     Instant calm;

@@ -210,11 +210,10 @@ public final class Network implements AutoCloseable {
   /** All links between the two sides, both ways. */
   public static Set<Link> between(List<String> some, List<String> others) {
     return some.stream()
-        .flatMap(
-            one ->
-                others.stream()
-                    .filter(other -> !other.equals(one))
-                    .flatMap(other -> List.of(new Link(one, other), new Link(other, one)).stream()))
+        .flatMap(one ->
+            others.stream()
+                .filter(other -> !other.equals(one))
+                .flatMap(other -> List.of(new Link(one, other), new Link(other, one)).stream()))
         .collect(Collectors.toCollection(HashSet::new));
   }
 

@@ -40,13 +40,12 @@ final class PacketRules {
     StringBuilder text = new StringBuilder("table ip faults\ndelete table ip faults\n");
     text.append("table ip faults {\n  chain forward {\n");
     text.append("    type filter hook forward priority 0; policy accept;\n");
-    dropPercent.forEach(
-        (link, percent) -> {
-          text.append("    ip saddr ").append(address(link.from()));
-          text.append(" ip daddr ").append(address(link.to()));
-          text.append(percent < ALL_PERCENT ? " numgen random mod 100 < " + percent : "");
-          text.append(" counter drop\n");
-        });
+    dropPercent.forEach((link, percent) -> {
+      text.append("    ip saddr ").append(address(link.from()));
+      text.append(" ip daddr ").append(address(link.to()));
+      text.append(percent < ALL_PERCENT ? " numgen random mod 100 < " + percent : "");
+      text.append(" counter drop\n");
+    });
     return text.append("  }\n}\n").toString();
   }
 

@@ -79,10 +79,9 @@ public final class BankAudit implements AutoCloseable {
     Map<Way, Integer> before = Map.copyOf(successes);
     return () ->
         Arrays.stream(Way.values())
-            .filter(
-                way ->
-                    !readers.hasFailed()
-                        && successes.getOrDefault(way, 0) < before.getOrDefault(way, 0) + count)
+            .filter(way ->
+                !readers.hasFailed()
+                    && successes.getOrDefault(way, 0) < before.getOrDefault(way, 0) + count)
             .findFirst()
             .map(way -> way + ": " + failures.get(way));
   }

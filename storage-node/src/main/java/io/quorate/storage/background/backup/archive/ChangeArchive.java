@@ -348,11 +348,10 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
     List<String> old =
         store.files().list(directory(), "", MAX_DELETED).stream()
             .filter(name -> name.compareTo(Segment.namesFrom(ms)) < 0)
-            .filter(
-                name ->
-                    Segment.parse(name)
-                        .filter(one -> one.from().getRevision() >= keptRevision)
-                        .isEmpty())
+            .filter(name ->
+                Segment.parse(name)
+                    .filter(one -> one.from().getRevision() >= keptRevision)
+                    .isEmpty())
             .toList();
     String last =
         old.stream().filter(name -> Segment.parse(name).isPresent()).reduce("", (a, b) -> b);

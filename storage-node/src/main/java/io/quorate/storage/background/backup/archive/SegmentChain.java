@@ -169,12 +169,10 @@ public final class SegmentChain {
   /** If so, the segment with the last date need not be the newest. */
   private boolean hasClockGoneBack() {
     return parents.entrySet().stream()
-        .anyMatch(
-            link ->
-                link.getValue()
-                    .filter(
-                        parent -> parent.endMs() > link.getKey().endMs() + ClusterTime.MAX_SKEW_MS)
-                    .isPresent());
+        .anyMatch(link ->
+            link.getValue()
+                .filter(parent -> parent.endMs() > link.getKey().endMs() + ClusterTime.MAX_SKEW_MS)
+                .isPresent());
   }
 
   /** Names a file that may be the reason why the chain ends, as the end of an error message. */

@@ -31,14 +31,13 @@ public record ArchiveCheck(
 
   /** Tests the segments that end at that time or later, and returns the number that fail. */
   public long run(long fromMs) {
-    return store.access(
-        () -> {
-          long failed = 0;
-          for (ChangeArchive archive : ChangeArchive.all(store, clusterId)) {
-            failed += run(archive, fromMs);
-          }
-          return failed;
-        });
+    return store.access(() -> {
+      long failed = 0;
+      for (ChangeArchive archive : ChangeArchive.all(store, clusterId)) {
+        failed += run(archive, fromMs);
+      }
+      return failed;
+    });
   }
 
   private long run(ChangeArchive archive, long fromMs) throws IOException {

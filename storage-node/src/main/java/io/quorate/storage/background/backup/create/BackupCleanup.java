@@ -81,12 +81,11 @@ record BackupCleanup(
           continue;
         }
         BackupStore.throwIfCancelled(cancelled);
-        store.cleanUp(
-            () -> {
-              store.delete(backupId);
-              gone.add(backupId);
-              result.addExpired(backupId);
-            });
+        store.cleanUp(() -> {
+          store.delete(backupId);
+          gone.add(backupId);
+          result.addExpired(backupId);
+        });
         if (!gone.contains(backupId)) {
           result.setWarning(
               "the store did not let earlier backups be deleted, such as " + backupId);
@@ -124,10 +123,9 @@ record BackupCleanup(
     TenantRecord tenant = work.getTenant();
     Optional<BackupSchedule> schedule =
         ScheduledSubject.all(catalog.get())
-            .filter(
-                one ->
-                    one.tenant().getTenantId() == tenant.getTenantId()
-                        && one.group().equals(work.getGroup()))
+            .filter(one ->
+                one.tenant().getTenantId() == tenant.getTenantId()
+                    && one.group().equals(work.getGroup()))
             .map(ScheduledSubject::schedule)
             .findFirst();
     // The older backups of the cluster may have the only copy of a damaged tenant's keys.
@@ -170,26 +168,20 @@ record BackupCleanup(
   private List<ScheduledBackup> ofEarlierVersions(TenantRecord tenant, Set<String> present) {
     String clusterId = catalog.get().getCluster().getClusterId();
     return present.stream()
-        .filter(
-            backupId ->
-                BackupId.parse(backupId)
-                    .filter(
-                        id ->
-                            !id.hasCut()
-                                && id.isOf(clusterId)
-                                && id.name().equals(tenant.getName()))
-                    .isPresent())
+        .filter(backupId ->
+            BackupId.parse(backupId)
+                .filter(
+                    id -> !id.hasCut() && id.isOf(clusterId) && id.name().equals(tenant.getName()))
+                .isPresent())
         .flatMap(backupId -> store.find(backupId).stream())
         .filter(backup -> backup.scheduled() && backup.clusterId().equals(clusterId))
         // Tenant names are reused: the backups of a former tenant with this name must stay.
-        .filter(
-            backup ->
-                tenant.getShards() == 0
-                    || backup.tenants().isEmpty()
-                    || BackupTenants.hasTenant(backup, tenant))
-        .map(
-            backup ->
-                scheduled(backup.backupId(), Instant.parse(backup.createdAt()).toEpochMilli()))
+        .filter(backup ->
+            tenant.getShards() == 0
+                || backup.tenants().isEmpty()
+                || BackupTenants.hasTenant(backup, tenant))
+        .map(backup ->
+            scheduled(backup.backupId(), Instant.parse(backup.createdAt()).toEpochMilli()))
         .toList();
   }
 

@@ -99,11 +99,10 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
             ? Stream.of(tenant)
             : catalog.getTenantsList().stream()
                 .filter(one -> one.getShards() > 0)
-                .filter(
-                    one ->
-                        one.getCreatedAtMs()
-                                <= (work.hasCut() ? work.getCut().getAtMs() : job.getStartedAtMs())
-                            || one.getCreatedAtMs() > nowMs + ClusterTime.MAX_SKEW_MS);
+                .filter(one ->
+                    one.getCreatedAtMs()
+                            <= (work.hasCut() ? work.getCut().getAtMs() : job.getStartedAtMs())
+                        || one.getCreatedAtMs() > nowMs + ClusterTime.MAX_SKEW_MS);
     Map<Integer, List<String>> groups =
         catalog.getRoutesList().stream()
             .collect(
@@ -128,19 +127,16 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
         work.getKeep() > 0,
         parts.stream().map(BackupCompletion::info).toList(),
         tenants
-            .map(
-                one ->
-                    new BackupInfo.Tenant(
-                        one.getName(),
-                        one.getTenantId(),
-                        one.getShards(),
-                        groups.getOrDefault(one.getTenantId(), List.of()).stream()
-                            .distinct()
-                            .toList(),
-                        LostShards.isDamaged(one) ? LostShards.text(one) : null,
-                        VersionRuleRecords.infos(one),
-                        one.getAllowedGroupsList(),
-                        savedShards.get(one.getTenantId())))
+            .map(one ->
+                new BackupInfo.Tenant(
+                    one.getName(),
+                    one.getTenantId(),
+                    one.getShards(),
+                    groups.getOrDefault(one.getTenantId(), List.of()).stream().distinct().toList(),
+                    LostShards.isDamaged(one) ? LostShards.text(one) : null,
+                    VersionRuleRecords.infos(one),
+                    one.getAllowedGroupsList(),
+                    savedShards.get(one.getTenantId())))
             .toList(),
         work.getGroup().isEmpty() ? null : work.getGroup(),
         work.hasCut() ? Instant.ofEpochMilli(work.getCut().getAtMs()).toString() : null,

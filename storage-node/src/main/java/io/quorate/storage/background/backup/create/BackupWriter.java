@@ -73,10 +73,9 @@ public record BackupWriter(
     GroupRecord group =
         Memberships.group(catalog, groupId).orElse(GroupRecord.getDefaultInstance());
     if (catalog.getRoutesList().stream()
-        .filter(
-            route ->
-                route.getGroupId().equals(groupId)
-                    && (tenant.getShards() == 0 || route.getTenantId() == tenant.getTenantId()))
+        .filter(route ->
+            route.getGroupId().equals(groupId)
+                && (tenant.getShards() == 0 || route.getTenantId() == tenant.getTenantId()))
         .anyMatch(route -> view.ownership().contradicts(route, group))) {
       throw ErrorCode.CONFLICT.error(
           "the group lacks shards that are routed to it: back up again when the recovery has ended");
@@ -161,11 +160,10 @@ public record BackupWriter(
     List<KeyRange> elsewhere =
         RoutedRows.rows(
             catalog.getRoutesList().stream()
-                .filter(
-                    route ->
-                        !route.getGroupId().equals(groupId)
-                            && (route.getHandoversCount() > 0
-                                || view.ownership().hasMoved(route.getTenantId()))));
+                .filter(route ->
+                    !route.getGroupId().equals(groupId)
+                        && (route.getHandoversCount() > 0
+                            || view.ownership().hasMoved(route.getTenantId()))));
     List<KeyRange> ranges = new ArrayList<>();
     byte[] start = StoreKeys.startOfTenants();
     for (KeyRange skipped : elsewhere) {

@@ -95,12 +95,11 @@ final class S3Connection {
               .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
               .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
               .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-              .overrideConfiguration(
-                  settings ->
-                      settings
-                          .retryStrategy(retries)
-                          .apiCallAttemptTimeout(attemptTimeout)
-                          .apiCallTimeout(callTimeout));
+              .overrideConfiguration(settings ->
+                  settings
+                      .retryStrategy(retries)
+                      .apiCallAttemptTimeout(attemptTimeout)
+                      .apiCallTimeout(callTimeout));
       bucket.endpoint().ifPresent(builder::endpointOverride);
       client = builder.build();
     }

@@ -98,12 +98,8 @@ final class S3Upload extends NewFile {
           connection.call(
               key,
               s3 ->
-                  s3.completeMultipartUpload(
-                      c ->
-                          c.bucket(bucket)
-                              .key(key)
-                              .uploadId(id)
-                              .multipartUpload(m -> m.parts(parts))));
+                  s3.completeMultipartUpload(c ->
+                      c.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(parts))));
     } catch (NoSuchFileException noSuchUpload) {
       // After a lost response, the SDK repeats the completion, which some stores have forgotten.
       if (!isStored()) {

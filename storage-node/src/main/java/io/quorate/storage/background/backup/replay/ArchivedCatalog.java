@@ -51,10 +51,9 @@ public record ArchivedCatalog(NavigableMap<String, Version> records, boolean isW
     List<Segment> path =
         SegmentChain.after(archive, start, Instant.parse(backup.createdAt()).toEpochMilli())
             .pathTo(end)
-            .orElseThrow(
-                () ->
-                    ErrorCode.ARCHIVE_INCOMPLETE.error(
-                        "the archive of the catalog has a gap: choose an earlier time, or a later backup"));
+            .orElseThrow(() ->
+                ErrorCode.ARCHIVE_INCOMPLETE.error(
+                    "the archive of the catalog has a gap: choose an earlier time, or a later backup"));
     Set<Segment> marked = new HashSet<>();
     long[] bytes = {0};
     for (Segment segment : path) {

@@ -140,11 +140,10 @@ final class ArchivedChanges {
       TimeMark mark = TimeMark.read(row.versions().get(0).value());
       markMs = mark.wallMs();
       // A mark comes at the end of the log entry whose time it has.
-      removals.replaceAll(
-          (id, removal) ->
-              removal.revision() > mark.revisionBefore()
-                  ? new Removal(removal.revision(), markMs)
-                  : removal);
+      removals.replaceAll((id, removal) ->
+          removal.revision() > mark.revisionBefore()
+              ? new Removal(removal.revision(), markMs)
+              : removal);
     } else {
       // A removal's record sorts before the tenant's keys at the same revision.
       StoreKeys.removedTenantOf(row.key())

@@ -55,37 +55,33 @@ public record PointInTime(
    * @throws QuorateException ARCHIVE_INCOMPLETE, or a failure of the store
    */
   public Target find(long ms, int tenantId, boolean isUpgraded) {
-    return store.access(
-        () -> {
-          ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
-          Optional<Cut> cut = cutFor(cuts, ms);
-          return cut.isPresent()
-              ? new Target(verified(cut.get(), ms, tenantId), true)
-              : new Target(
-                  verified(ClockCuts.at(store, backup, ms, isUpgraded), ms, tenantId),
-                  isOfOneGroup());
-        });
+    return store.access(() -> {
+      ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
+      Optional<Cut> cut = cutFor(cuts, ms);
+      return cut.isPresent()
+          ? new Target(verified(cut.get(), ms, tenantId), true)
+          : new Target(
+              verified(ClockCuts.at(store, backup, ms, isUpgraded), ms, tenantId), isOfOneGroup());
+    });
   }
 
   /** Fails as {@link #find} does for a time that the archive lacks, but verifies no changes. */
   public void requireState(long ms, int tenantId) {
-    store.run(
-        () -> {
-          var unused = cutFor(new ArchivedCuts(store, backup, tenantId), ms);
-        });
+    store.run(() -> {
+      var unused = cutFor(new ArchivedCuts(store, backup, tenantId), ms);
+    });
   }
 
   /** Fails if a group has a gap before a time, which the archive need not have reached yet. */
   public void requireNoGap(long ms, int tenantId) {
-    store.run(
-        () -> {
-          ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
-          Optional<ArchivedCuts.CutSpan> last =
-              cuts.newest(branch(cuts), cut -> ArchivedCuts.isWhole(cut) && cut.getAtMs() <= ms);
-          if (last.isPresent()) {
-            var unused = isReached(last.get().cut(), cuts, new ArchiveReplay(store, backup));
-          }
-        });
+    store.run(() -> {
+      ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
+      Optional<ArchivedCuts.CutSpan> last =
+          cuts.newest(branch(cuts), cut -> ArchivedCuts.isWhole(cut) && cut.getAtMs() <= ms);
+      if (last.isPresent()) {
+        var unused = isReached(last.get().cut(), cuts, new ArchiveReplay(store, backup));
+      }
+    });
   }
 
   private Optional<Cut> cutFor(ArchivedCuts cuts, long ms) throws IOException {
@@ -108,20 +104,19 @@ public record PointInTime(
    * follows.
    */
   public boolean isArchived(long ms, int tenantId) {
-    return store.access(
-        () -> {
-          ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
-          try {
-            return cuts.chain().isBroken()
-                || latest(cuts, false).filter(cut -> cut.getAtMs() >= ms).isPresent();
-          } catch (QuorateException e) {
-            if (e.code() != ErrorCode.ARCHIVE_INCOMPLETE) {
-              throw e;
-            }
-            // A group has a gap. That decides the matter once the other groups are past the time.
-            return cuts.firstAfter(ms + 2 * PRECISION_MS).isPresent();
-          }
-        });
+    return store.access(() -> {
+      ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
+      try {
+        return cuts.chain().isBroken()
+            || latest(cuts, false).filter(cut -> cut.getAtMs() >= ms).isPresent();
+      } catch (QuorateException e) {
+        if (e.code() != ErrorCode.ARCHIVE_INCOMPLETE) {
+          throw e;
+        }
+        // A group has a gap. That decides the matter once the other groups are past the time.
+        return cuts.firstAfter(ms + 2 * PRECISION_MS).isPresent();
+      }
+    });
   }
 
   /**

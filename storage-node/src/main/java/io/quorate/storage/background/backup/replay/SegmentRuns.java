@@ -37,10 +37,9 @@ record SegmentRuns(List<Run> common, Map<Integer, List<Run>> byTenant, Set<Integ
     entries.stream()
         .limit(1)
         .filter(entry -> entry.previous() != null)
-        .forEach(
-            entry ->
-                named.addAll(
-                    Objects.requireNonNull(entry.previous()).getCut().getExcludedTenantsList()));
+        .forEach(entry ->
+            named.addAll(
+                Objects.requireNonNull(entry.previous()).getCut().getExcludedTenantsList()));
     // A cut lasts longer for a tenant without writes, but that matters only if a cut was late.
     boolean hasLateCut = entries.stream().anyMatch(SegmentRuns::isLate);
     if (hasLateCut) {

@@ -105,10 +105,8 @@ public final class BackupReader {
   public void preview(CatalogView catalog) {
     BackupInfo backup = store.read(work.getBackupId());
     RestoreTargets targets = new RestoreTargets(work, backup, group.groupId(), catalog);
-    store.run(
-        () ->
-            new InPlaceRestore(this, targets, backup, group.groupId(), 0)
-                .preview(targets.ranges()));
+    store.run(() ->
+        new InPlaceRestore(this, targets, backup, group.groupId(), 0).preview(targets.ranges()));
   }
 
   /** What an in-place restore or its preview has found so far. */
@@ -138,15 +136,14 @@ public final class BackupReader {
       throws IOException {
     Cut.Builder cut = work.getCut().toBuilder().clearGroups();
     work.getRevisionsMap()
-        .forEach(
-            (groupId, until) -> {
-              if (groups.test(groupId)) {
-                // A job that an earlier version began has no cut, and its files have no history
-                // ids.
-                cut.putGroups(
-                    groupId, work.getCut().getGroupsOrDefault(groupId, MoveCodec.point(until, 0)));
-              }
-            });
+        .forEach((groupId, until) -> {
+          if (groups.test(groupId)) {
+            // A job that an earlier version began has no cut, and its files have no history
+            // ids.
+            cut.putGroups(
+                groupId, work.getCut().getGroupsOrDefault(groupId, MoveCodec.point(until, 0)));
+          }
+        });
     new ArchiveReplay(store, narrowed(backup))
         .forEach(
             cut.build(),

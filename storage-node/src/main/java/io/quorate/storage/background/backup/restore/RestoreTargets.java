@@ -77,11 +77,9 @@ final class RestoreTargets {
   void requireShards(StateView view) {
     boolean hasAll =
         routes()
-            .allMatch(
-                route ->
-                    shards(route)
-                        .allMatch(
-                            shard -> view.ownership().since(route.getTenantId(), shard) != 0));
+            .allMatch(route ->
+                shards(route)
+                    .allMatch(shard -> view.ownership().since(route.getTenantId(), shard) != 0));
     if (!hasAll) {
       throw ErrorCode.UNAVAILABLE.error("its shards are moving");
     }
@@ -97,13 +95,10 @@ final class RestoreTargets {
    */
   Stream<Destination> etcdTenants(CatalogView catalog) {
     return targets.values().stream()
-        .filter(
-            target ->
-                EtcdTenants.isServed(target.tenant()) && FormatLevel.ETCD_API.isActiveIn(catalog))
-        .map(
-            target ->
-                new Destination(
-                    target.tenant().getTenantId(), 0, target.routes().get(0).getEpoch()));
+        .filter(target ->
+            EtcdTenants.isServed(target.tenant()) && FormatLevel.ETCD_API.isActiveIn(catalog))
+        .map(target ->
+            new Destination(target.tenant().getTenantId(), 0, target.routes().get(0).getEpoch()));
   }
 
   /** Whether any of the restored shards was in another group before. */
@@ -128,14 +123,12 @@ final class RestoreTargets {
     return entry.getValue().routes().stream()
         .flatMapToInt(RestoreTargets::shards)
         .boxed()
-        .flatMap(
-            shard ->
-                spans.stream()
-                    .map(
-                        span ->
-                            new KeyRange(
-                                StoreKeys.of(tenantId, shard, span.start()),
-                                StoreKeys.endOf(tenantId, shard, span.end()))));
+        .flatMap(shard ->
+            spans.stream()
+                .map(span ->
+                    new KeyRange(
+                        StoreKeys.of(tenantId, shard, span.start()),
+                        StoreKeys.endOf(tenantId, shard, span.end()))));
   }
 
   /** The key ranges to read from the files: all of the tenant's if the shard count differs. */
@@ -144,9 +137,8 @@ final class RestoreTargets {
     int before = entry.getKey();
     return target.tenant().getShards() == target.shardsBefore()
         ? target.routes().stream()
-            .flatMap(
-                route ->
-                    StoreKeys.rowsOf(before, route.getFirstShard(), route.getLastShard()).stream())
+            .flatMap(route ->
+                StoreKeys.rowsOf(before, route.getFirstShard(), route.getLastShard()).stream())
         : StoreKeys.rowsOf(before, 0, target.shardsBefore() - 1).stream();
   }
 

@@ -55,19 +55,18 @@ public final class RestoredCatalog {
         backup
             .store()
             .access(() -> ArchivedCatalog.read(backup.store(), backup.backup(), cut, cancelled));
-    forEachRecord(
-        (name, record) -> {
-          if (name.startsWith(CatalogKeys.TENANTS)) {
-            TenantRecord tenant = parse(name, record, TenantRecord.parser());
-            tenantIds.add(tenant.getTenantId());
-            reservedGroups.addAll(tenant.getAllowedGroupsList());
-            // The archive has no routes, so a tenant that is newer than the backup starts as most
-            // do.
-            groupCounts.put(tenant.getTenantId(), Math.max(1, tenant.getAllowedGroupsCount()));
-          } else if (BootstrapPlan.USERS.contains(name)) {
-            firstUsers.put(name, tenantOf(name, record));
-          }
-        });
+    forEachRecord((name, record) -> {
+      if (name.startsWith(CatalogKeys.TENANTS)) {
+        TenantRecord tenant = parse(name, record, TenantRecord.parser());
+        tenantIds.add(tenant.getTenantId());
+        reservedGroups.addAll(tenant.getAllowedGroupsList());
+        // The archive has no routes, so a tenant that is newer than the backup starts as most
+        // do.
+        groupCounts.put(tenant.getTenantId(), Math.max(1, tenant.getAllowedGroupsCount()));
+      } else if (BootstrapPlan.USERS.contains(name)) {
+        firstUsers.put(name, tenantOf(name, record));
+      }
+    });
     backup
         .backup()
         .tenants()
@@ -118,31 +117,28 @@ public final class RestoredCatalog {
 
   /** Passes the name and the bytes of each record to the sink. */
   public void forEach(BiConsumer<String, byte[]> sink) {
-    forEachRecord(
-        (name, record) -> {
-          if (name.startsWith(CatalogKeys.ISSUERS)) {
-            sink.accept(name, withoutOrphans(parse(name, record, IssuerRecord.parser())));
-          } else if (hasTenant(tenantOf(name, record))) {
-            sink.accept(name, record);
-          }
-        });
+    forEachRecord((name, record) -> {
+      if (name.startsWith(CatalogKeys.ISSUERS)) {
+        sink.accept(name, withoutOrphans(parse(name, record, IssuerRecord.parser())));
+      } else if (hasTenant(tenantOf(name, record))) {
+        sink.accept(name, record);
+      }
+    });
   }
 
   private void forEachRecord(BiConsumer<String, byte[]> sink) {
-    backup.forEachCatalogRecord(
-        (name, record) -> {
-          if (!changes.records().containsKey(name)) {
-            sink.accept(name, record);
-          }
-        });
+    backup.forEachCatalogRecord((name, record) -> {
+      if (!changes.records().containsKey(name)) {
+        sink.accept(name, record);
+      }
+    });
     changes
         .records()
-        .forEach(
-            (name, version) -> {
-              if (!version.isDeleted()) {
-                sink.accept(name, version.value());
-              }
-            });
+        .forEach((name, version) -> {
+          if (!version.isDeleted()) {
+            sink.accept(name, version.value());
+          }
+        });
   }
 
   private byte[] withoutOrphans(IssuerRecord issuer) {

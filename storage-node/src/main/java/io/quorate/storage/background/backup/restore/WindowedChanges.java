@@ -44,13 +44,12 @@ final class WindowedChanges implements StateMerge.SortedRows {
 
   private void fill(byte[] start) {
     end = null;
-    archive.forEach(
-        (storeKey, version) -> {
-          if (Arrays.compareUnsigned(storeKey, start) >= 0
-              && (end == null || Arrays.compareUnsigned(storeKey, end) < 0)) {
-            add(storeKey, version);
-          }
-        });
+    archive.forEach((storeKey, version) -> {
+      if (Arrays.compareUnsigned(storeKey, start) >= 0
+          && (end == null || Arrays.compareUnsigned(storeKey, end) < 0)) {
+        add(storeKey, version);
+      }
+    });
   }
 
   /** The end only falls during a pass, so a key that stays has missed none of its changes. */

@@ -117,10 +117,9 @@ final class InFlightBatches {
     }
     return ((Reply.Results<Outcome>) reply)
         .results().stream()
-            .allMatch(
-                outcome ->
-                    outcome instanceof Outcome.Refused refused
-                        && refused.code() == ErrorCode.OVERLOADED);
+            .allMatch(outcome ->
+                outcome instanceof Outcome.Refused refused
+                    && refused.code() == ErrorCode.OVERLOADED);
   }
 
   private List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {

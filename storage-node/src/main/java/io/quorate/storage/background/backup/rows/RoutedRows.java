@@ -23,19 +23,17 @@ public final class RoutedRows {
         .filter(route -> route.getTenantId() == tenant.getTenantId())
         .filter(route -> route.getGroupId().equals(groupId))
         .sorted(Comparator.comparingInt(ShardRangeRecord::getFirstShard))
-        .map(
-            route ->
-                route.toBuilder().setEpoch(Math.max(route.getEpoch(), catalog.getEpoch())).build())
+        .map(route ->
+            route.toBuilder().setEpoch(Math.max(route.getEpoch(), catalog.getEpoch())).build())
         .toList();
   }
 
   /** The store keys of some routes' shards and of their kept versions, ascending. */
   public static List<KeyRange> rows(Stream<ShardRangeRecord> routes) {
     return routes
-        .flatMap(
-            route ->
-                StoreKeys.rowsOf(route.getTenantId(), route.getFirstShard(), route.getLastShard())
-                    .stream())
+        .flatMap(route ->
+            StoreKeys.rowsOf(route.getTenantId(), route.getFirstShard(), route.getLastShard())
+                .stream())
         .sorted((one, other) -> Arrays.compareUnsigned(one.start(), other.start()))
         .toList();
   }

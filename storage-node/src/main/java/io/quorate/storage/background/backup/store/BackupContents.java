@@ -39,14 +39,13 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
 
   /** The earliest time at which one of the groups was copied. */
   public long earliestMs() {
-    return store.access(
-        () -> {
-          long earliestMs = Long.MAX_VALUE;
-          for (BackupInfo.Part part : backup.parts()) {
-            earliestMs = Math.min(earliestMs, store.savedMs(backup, part));
-          }
-          return earliestMs;
-        });
+    return store.access(() -> {
+      long earliestMs = Long.MAX_VALUE;
+      for (BackupInfo.Part part : backup.parts()) {
+        earliestMs = Math.min(earliestMs, store.savedMs(backup, part));
+      }
+      return earliestMs;
+    });
   }
 
   /** Writes a tenant's keys as lines for an import, and returns their number. */

@@ -33,12 +33,11 @@ public final class BackupCuts {
   public static List<BackupInfo.History> history(Cut cut) {
     return new TreeMap<>(cut.getGroupsMap())
         .entrySet().stream()
-            .map(
-                group ->
-                    new BackupInfo.History(
-                        group.getKey(),
-                        group.getValue().getRevision(),
-                        HexFormat.of().toHexDigits(group.getValue().getHistoryId())))
+            .map(group ->
+                new BackupInfo.History(
+                    group.getKey(),
+                    group.getValue().getRevision(),
+                    HexFormat.of().toHexDigits(group.getValue().getHistoryId())))
             .toList();
   }
 

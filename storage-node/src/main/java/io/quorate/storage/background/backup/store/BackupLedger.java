@@ -128,15 +128,13 @@ public record BackupLedger(BackupStore store, @Nullable LongSupplier clock) {
 
   /** The text of a mark; empty if the mark has just been replaced. */
   public String detail(Mark mark) {
-    return store.access(
-        () -> {
-          try (InputStream in =
-              Channels.newInputStream(store.files().open(DIRECTORY, mark.name()))) {
-            return new String(in.readNBytes(MAX_DETAIL_BYTES), StandardCharsets.UTF_8).strip();
-          } catch (NoSuchFileException replaced) {
-            return "";
-          }
-        });
+    return store.access(() -> {
+      try (InputStream in = Channels.newInputStream(store.files().open(DIRECTORY, mark.name()))) {
+        return new String(in.readNBytes(MAX_DETAIL_BYTES), StandardCharsets.UTF_8).strip();
+      } catch (NoSuchFileException replaced) {
+        return "";
+      }
+    });
   }
 
   /** Records a failure of a backup, if the failure means that its files are damaged. */
@@ -148,15 +146,14 @@ public record BackupLedger(BackupStore store, @Nullable LongSupplier clock) {
 
   /** Records the state of a backup, unless it is being deleted or has lost its manifest. */
   public void noteBackup(String backupId, State state, String detail) {
-    logFailure(
-        () -> {
-          if (hasManifest(backupId)) {
-            write(backupId, state, detail);
-            if (!hasManifest(backupId)) {
-              clear(backupId);
-            }
-          }
-        });
+    logFailure(() -> {
+      if (hasManifest(backupId)) {
+        write(backupId, state, detail);
+        if (!hasManifest(backupId)) {
+          clear(backupId);
+        }
+      }
+    });
   }
 
   private boolean hasManifest(String backupId) throws IOException {

@@ -624,11 +624,10 @@ public final class BackupStore implements StoredBackups {
     // A backup that has a mark and no manifest counts as lost.
     ledger.clear(backupId);
     try {
-      run(
-          () -> {
-            files().delete(backupId, BackupDirectory.MANIFEST);
-            files().deleteDirectory(backupId);
-          });
+      run(() -> {
+        files().delete(backupId, BackupDirectory.MANIFEST);
+        files().deleteDirectory(backupId);
+      });
     } catch (QuorateException e) {
       damage.ifPresent(detail -> ledger.noteBackup(backupId, BackupLedger.State.DAMAGED, detail));
       throw e;
@@ -683,11 +682,10 @@ public final class BackupStore implements StoredBackups {
   /** {@link #access} for work without a result. */
   public void run(UncheckedIo.Action action) {
     var unused =
-        access(
-            () -> {
-              action.run();
-              return true;
-            });
+        access(() -> {
+          action.run();
+          return true;
+        });
   }
 
   private QuorateException failure(IOException e) {

@@ -18,10 +18,9 @@ public final class BackupTenants {
     return LegacyParts.tenants(backup).stream()
         .filter(tenant -> tenant.name().equals(name) || backup.shards() > 0)
         .findFirst()
-        .orElseThrow(
-            () ->
-                ErrorCode.NOT_FOUND.error(
-                    "backup %s has no keys of a tenant \"%s\"".formatted(backup.backupId(), name)));
+        .orElseThrow(() ->
+            ErrorCode.NOT_FOUND.error(
+                "backup %s has no keys of a tenant \"%s\"".formatted(backup.backupId(), name)));
   }
 
   public static boolean hasTenant(BackupInfo backup, TenantRecord tenant) {

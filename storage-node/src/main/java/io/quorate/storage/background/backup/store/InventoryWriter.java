@@ -24,10 +24,9 @@ public final class InventoryWriter {
         this.store
             .authenticator()
             .map(own -> new StoreAuthenticator(own.store(), own.keys(), own.inventory(), trust))
-            .orElseThrow(
-                () ->
-                    QuorateException.invalid(
-                        "the nodes have no backup key, so they accept every backup already"));
+            .orElseThrow(() ->
+                QuorateException.invalid(
+                    "the nodes have no backup key, so they accept every backup already"));
   }
 
   /** Lists what the node accepts now without an inventory, so that it need not accept more. */

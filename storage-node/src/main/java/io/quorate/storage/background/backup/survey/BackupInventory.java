@@ -99,9 +99,8 @@ public final class BackupInventory {
           .ifPresent(found -> backups.add(known(store, key, found)));
     }
     backups.sort(
-        Comparator.comparingLong(
-                (KnownBackup known) ->
-                    known.manifest() == null ? 0 : BackupTimes.stateMs(known.manifest()))
+        Comparator.comparingLong((KnownBackup known) ->
+                known.manifest() == null ? 0 : BackupTimes.stateMs(known.manifest()))
             .reversed());
     return backups;
   }

@@ -193,15 +193,14 @@ public final class StoreSurvey {
             .flatMap(backup -> backup.usable().stream())
             .filter(backup -> !TenantBackups.isFuture(backup, cluster.nowMs()))
             .toList();
-    return listed.access(
-        () -> {
-          Set<String> keyIds = archives.examine(store, listed, cluster, usable, fromMs);
-          if (!listed.keyIds().containsAll(keyIds)) {
-            throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
-                "the archive needs the backup keys " + String.join(", ", keyIds));
-          }
-          return question.answer(new Timelines(listed, cluster, runs, keyIds));
-        });
+    return listed.access(() -> {
+      Set<String> keyIds = archives.examine(store, listed, cluster, usable, fromMs);
+      if (!listed.keyIds().containsAll(keyIds)) {
+        throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
+            "the archive needs the backup keys " + String.join(", ", keyIds));
+      }
+      return question.answer(new Timelines(listed, cluster, runs, keyIds));
+    });
   }
 
   private BackupStatus status(

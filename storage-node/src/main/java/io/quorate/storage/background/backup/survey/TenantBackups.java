@@ -25,11 +25,9 @@ record TenantBackups(TenantRecord tenant, List<KnownBackup> all, List<KnownBacku
   /** The backups of groups are left out: they have only parts of tenants. */
   static List<TenantBackups> of(List<TenantRecord> tenants, List<KnownBackup> backups, long nowMs) {
     Map<Integer, TenantBackups> byId = new LinkedHashMap<>();
-    tenants.forEach(
-        tenant ->
-            byId.put(
-                tenant.getTenantId(),
-                new TenantBackups(tenant, new ArrayList<>(), new ArrayList<>())));
+    tenants.forEach(tenant ->
+        byId.put(
+            tenant.getTenantId(), new TenantBackups(tenant, new ArrayList<>(), new ArrayList<>())));
     for (KnownBackup backup : backups) {
       BackupInfo manifest = backup.manifest();
       if (manifest == null || manifest.group() != null) {

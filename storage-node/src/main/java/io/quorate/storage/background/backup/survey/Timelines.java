@@ -121,15 +121,14 @@ final class Timelines {
     }
     boolean isArchived = cluster.isArchiving() && savedMs > cluster.nowMs() - ChangeArchive.KEPT_MS;
     return periods.stream()
-        .map(
-            one ->
-                new RestorableRange(
-                    Timestamps.of(one.fromMs()),
-                    Timestamps.of(one.toMs()),
-                    backup.backupId(),
-                    isArchived && reach.endMs() - one.toMs() >= ChangeArchive.PRECISION_MS
-                        ? one.gapAfter()
-                        : null))
+        .map(one ->
+            new RestorableRange(
+                Timestamps.of(one.fromMs()),
+                Timestamps.of(one.toMs()),
+                backup.backupId(),
+                isArchived && reach.endMs() - one.toMs() >= ChangeArchive.PRECISION_MS
+                    ? one.gapAfter()
+                    : null))
         .toList();
   }
 
@@ -168,11 +167,10 @@ final class Timelines {
 
   private LongSummaryStatistics gapsMs(List<RestorableRange> ranges) {
     return IntStream.range(1, cluster.isArchiving() ? ranges.size() : 0)
-        .mapToLong(
-            i ->
-                Duration.between(
-                        Instant.parse(ranges.get(i - 1).to()), Instant.parse(ranges.get(i).from()))
-                    .toMillis())
+        .mapToLong(i ->
+            Duration.between(
+                    Instant.parse(ranges.get(i - 1).to()), Instant.parse(ranges.get(i).from()))
+                .toMillis())
         .filter(ms -> ms > ChangeArchive.PRECISION_MS)
         .summaryStatistics();
   }

@@ -159,10 +159,9 @@ public record ClusterFiles(BackupStore store) {
   private MasterKeys keys() {
     return store
         .keys()
-        .orElseThrow(
-            () ->
-                ErrorCode.BACKUP_KEY_UNKNOWN.error(
-                    "a takeover needs the old cluster's backup key or master key, and the node has neither"));
+        .orElseThrow(() ->
+            ErrorCode.BACKUP_KEY_UNKNOWN.error(
+                "a takeover needs the old cluster's backup key or master key, and the node has neither"));
   }
 
   private List<String> allNames() {
@@ -185,23 +184,21 @@ public record ClusterFiles(BackupStore store) {
     keyIds.forEach(
         keyId -> file.addTags(ByteString.copyFrom(mac.sign(keys(), keyId, record.toByteArray()))));
     store.requireIdentity();
-    store.run(
-        () -> {
-          try (NewFile out = store.files().create(Takeovers.DIRECTORY, name)) {
-            out.write(file.build().toByteArray());
-            out.commit();
-          }
-        });
+    store.run(() -> {
+      try (NewFile out = store.files().create(Takeovers.DIRECTORY, name)) {
+        out.write(file.build().toByteArray());
+        out.commit();
+      }
+    });
   }
 
   /** Empty if the file was deleted since the listing. A malformed file has no tags. */
   private Optional<AuthenticatedRecord> read(String name) {
     return store
         .access(() -> bytes(name))
-        .map(
-            bytes ->
-                parse(bytes, AuthenticatedRecord.parser())
-                    .orElse(AuthenticatedRecord.getDefaultInstance()));
+        .map(bytes ->
+            parse(bytes, AuthenticatedRecord.parser())
+                .orElse(AuthenticatedRecord.getDefaultInstance()));
   }
 
   private Optional<ByteString> bytes(String name) throws IOException {

@@ -69,11 +69,10 @@ final class ManifestRules {
         && backup.group() == null
         && backup.tenants().size() == (backup.format() == 1 ? 0 : 1)
         && backup.tenants().stream()
-            .allMatch(
-                only ->
-                    backup.tenant().equals(only.name())
-                        && only.shards() == backup.shards()
-                        && only.lostShards() == null);
+            .allMatch(only ->
+                backup.tenant().equals(only.name())
+                    && only.shards() == backup.shards()
+                    && only.lostShards() == null);
   }
 
   private static boolean isValid(BackupInfo.Tenant tenant) {
@@ -105,13 +104,12 @@ final class ManifestRules {
     return !parts.isEmpty()
         && parts.size() <= (backup.shards() == 0 ? MAX_PARTS : Math.min(backup.shards(), MAX_PARTS))
         && parts.stream()
-            .allMatch(
-                part ->
-                    part.file() != null
-                        && BackupStore.isPartName(part.file())
-                        && isName(part.groupId())
-                        && part.revision() >= 0
-                        && part.keys() >= 0)
+            .allMatch(part ->
+                part.file() != null
+                    && BackupStore.isPartName(part.file())
+                    && isName(part.groupId())
+                    && part.revision() >= 0
+                    && part.keys() >= 0)
         && areDistinct(parts, BackupInfo.Part::file)
         && areDistinct(parts, BackupInfo.Part::groupId)
         && parts.stream().anyMatch(part -> part.groupId().equals(CatalogKeys.GROUP)) == isOfCluster;

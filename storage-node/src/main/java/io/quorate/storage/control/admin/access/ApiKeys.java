@@ -72,16 +72,14 @@ public final class ApiKeys {
     }
     ApiKeyRecord expired =
         keys.stream()
-            .filter(
-                key ->
-                    key.getExpiresAtMs() != 0
-                        && key.getExpiresAtMs() <= identity.catalog().time().earliestMs())
+            .filter(key ->
+                key.getExpiresAtMs() != 0
+                    && key.getExpiresAtMs() <= identity.catalog().time().earliestMs())
             .min(Comparator.comparingLong(ApiKeyRecord::getExpiresAtMs))
-            .orElseThrow(
-                () ->
-                    conflict(
-                        "the tenant has reached its limit of %s API keys; revoke unused ones"
-                            .formatted(MAX_PER_TENANT)));
+            .orElseThrow(() ->
+                conflict(
+                    "the tenant has reached its limit of %s API keys; revoke unused ones"
+                        .formatted(MAX_PER_TENANT)));
     identity.catalog().detail("evicted", expired.getKeyId());
     delete(identity, expired);
     SlidingSessions.endAllOf(identity, expired);

@@ -79,9 +79,8 @@ public final class ClientCaChanges {
     String name = KeyProof.name(catalog.cluster().getClusterId(), tenant.getTenantId());
     authorities.stream()
         .filter(authority -> !tenant.getClientCasList().contains(authority.der()))
-        .forEach(
-            authority ->
-                KeyProof.require(authority, proofs, name, Instant.ofEpochMilli(catalog.nowMs())));
+        .forEach(authority ->
+            KeyProof.require(authority, proofs, name, Instant.ofEpochMilli(catalog.nowMs())));
   }
 
   /** Rejects keys that any other tenant trusts or has reserved, or that are shared. */

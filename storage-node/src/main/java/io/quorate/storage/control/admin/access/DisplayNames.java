@@ -34,10 +34,9 @@ public final class DisplayNames {
         .get(CatalogKeys.tenant(actor.getTenant()))
         .map(tenant -> tenant.parse(TenantRecord.parser()).getTenantId())
         .flatMap(tenantId -> reader.get(CatalogKeys.displayNames(tenantId, actor.getSubject())))
-        .map(
-            bucket ->
-                ExternalAccess.displayName(
-                    bucket.parse(DisplayNameBucket.parser()), actor.getSubject()))
+        .map(bucket ->
+            ExternalAccess.displayName(
+                bucket.parse(DisplayNameBucket.parser()), actor.getSubject()))
         .map(name -> actor.toBuilder().setDisplayName(name).build())
         .orElse(actor);
   }
@@ -48,9 +47,8 @@ public final class DisplayNames {
     if (!actor.getDisplayName().isEmpty()) {
       catalog
           .findTenant(actor.getTenant())
-          .ifPresent(
-              tenant ->
-                  put(tenant.getTenantId(), actor.getSubject(), actor.getDisplayName(), catalog));
+          .ifPresent(tenant ->
+              put(tenant.getTenantId(), actor.getSubject(), actor.getDisplayName(), catalog));
     }
   }
 

@@ -53,11 +53,10 @@ public final class ExternalRevocations {
     List<String> lost =
         IssuerRecords.missing(before, after).stream()
             .filter(grant -> tenants.find(grant.getTenantId()).isPresent())
-            .flatMap(
-                grant ->
-                    Stream.of(
-                        ExternalAccess.grantId(issuer, grant),
-                        ExternalAccess.anyGrantId(issuer, grant.getTenantId())))
+            .flatMap(grant ->
+                Stream.of(
+                    ExternalAccess.grantId(issuer, grant),
+                    ExternalAccess.anyGrantId(issuer, grant.getTenantId())))
             .distinct()
             .toList();
     if (!lost.isEmpty()) {

@@ -45,10 +45,8 @@ public final class RestoredCopies {
     long kept =
         catalog.tenants().stream()
             .filter(tenant -> tenant.getRestoredBy() == source.getTenantId())
-            .filter(
-                tenant ->
-                    tenant.getRemoveAtMs() == 0
-                        || tenant.getRemoveAtMs() == tenant.getExpiresAtMs())
+            .filter(tenant ->
+                tenant.getRemoveAtMs() == 0 || tenant.getRemoveAtMs() == tenant.getExpiresAtMs())
             .count();
     if (kept >= most) {
       throw conflict(

@@ -83,12 +83,11 @@ final class SessionSwitches {
     }
     List<Link> links =
         Stream.<SessionRecordOrBuilder>concat(earlier.stream(), Stream.of(second))
-            .map(
-                session ->
-                    Link.newBuilder()
-                        .setTenantId(session.getTenantId())
-                        .setSessionId(session.getSessionId())
-                        .build())
+            .map(session ->
+                Link.newBuilder()
+                    .setTenantId(session.getTenantId())
+                    .setSessionId(session.getSessionId())
+                    .build())
             .toList();
     second.getExternalBuilder().clearLinks().addAllLinks(links);
     for (SessionRecord session : earlier) {
@@ -103,9 +102,8 @@ final class SessionSwitches {
       return List.of(session);
     }
     return session.getExternal().getLinksList().stream()
-        .map(
-            link ->
-                CatalogKeys.session(link.getTenantId(), session.getUsername(), link.getSessionId()))
+        .map(link ->
+            CatalogKeys.session(link.getTenantId(), session.getUsername(), link.getSessionId()))
         .flatMap(name -> catalog.get(name, SessionRecord.parser()).stream())
         .toList();
   }

@@ -33,15 +33,12 @@ final class SlidingSessions {
             : identity.user(start.getUsername());
     SessionRecord.Builder session =
         Sessions.of(identity, user.getUsername()).stream()
-            .filter(
-                known ->
-                    known.getSessionId().startsWith(request.getIdPrefix())
-                        && isLive(identity, known))
+            .filter(known ->
+                known.getSessionId().startsWith(request.getIdPrefix()) && isLive(identity, known))
             .findFirst()
             .map(SessionRecord::toBuilder)
-            .orElseGet(
-                () ->
-                    Sessions.create(identity, user, start).setSliding(sliding(identity, request)));
+            .orElseGet(() ->
+                Sessions.create(identity, user, start).setSliding(sliding(identity, request)));
     return extend(identity, user, session, start.getLifetimeMs());
   }
 
@@ -50,9 +47,8 @@ final class SlidingSessions {
         identity
             .catalog()
             .get(CatalogKeys.signingKey(request.getSigningKeyId()), SigningKeyRecord.parser())
-            .orElseThrow(
-                () ->
-                    ErrorCode.UNAVAILABLE.error("the signing key was retired; retry the sign-in"));
+            .orElseThrow(() ->
+                ErrorCode.UNAVAILABLE.error("the signing key was retired; retry the sign-in"));
     return SlidingSession.newBuilder()
         .setApiKeyId(request.getApiKeyId())
         .setPublicKey(key.getPublicKey())

@@ -171,17 +171,15 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
             .filter(job -> job.getEndedAtMs() >= machine.getJoinedAtMs());
     return Stream.concat(
             catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser()).stream(), ended)
-        .filter(
-            job ->
-                job.getKind().equals(MembershipJob.REJOIN)
-                    && job.getTarget().equals("node/" + claimed().getName()))
+        .filter(job ->
+            job.getKind().equals(MembershipJob.REJOIN)
+                && job.getTarget().equals("node/" + claimed().getName()))
         .findFirst()
-        .map(
-            job ->
-                RejoinState.newBuilder()
-                    .setJobId(job.getJobId())
-                    .setResult(job.getEndedAtMs() == 0 ? "" : job.getResult())
-                    .build());
+        .map(job ->
+            RejoinState.newBuilder()
+                .setJobId(job.getJobId())
+                .setResult(job.getEndedAtMs() == 0 ? "" : job.getResult())
+                .build());
   }
 
   private void checkName() {
@@ -217,10 +215,9 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
   private MachineRecord authenticate(String action) {
     MachineRecord machine =
         registered()
-            .orElseThrow(
-                () ->
-                    ErrorCode.PERMISSION_DENIED.error(
-                        "this machine is not registered, so it gets no certificates: it was removed or replaced. To keep it, run quorate join with a new token"));
+            .orElseThrow(() ->
+                ErrorCode.PERMISSION_DENIED.error(
+                    "this machine is not registered, so it gets no certificates: it was removed or replaced. To keep it, run quorate join with a new token"));
     audit(action);
     actAsMachine();
     return claimed().getHadRecoveryFile() ? withRecoveryFile(machine) : machine;

@@ -62,9 +62,8 @@ public final class MachineChanges {
   private static List<String> gateways(CatalogTransaction catalog) {
     return catalog.listWritten(CatalogKeys.MACHINES, MachineRecord.parser()).stream()
         .sorted(Comparator.comparingLong(MachineRecord::getCertificatesExpireAtMs).reversed())
-        .flatMap(
-            machine ->
-                Stream.of(new MachineMoves(catalog).gateway(machine), machine.getGatewayAddress()))
+        .flatMap(machine ->
+            Stream.of(new MachineMoves(catalog).gateway(machine), machine.getGatewayAddress()))
         .filter(address -> !address.isEmpty())
         .distinct()
         .limit(MAX_NAMED_GATEWAYS)

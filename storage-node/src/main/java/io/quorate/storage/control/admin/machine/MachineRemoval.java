@@ -34,9 +34,8 @@ public record MachineRemoval(CatalogTransaction catalog) {
     List<MachineRecord> machines =
         names.stream()
             .distinct()
-            .map(
-                name ->
-                    catalog.require(CatalogKeys.machine(name), MachineRecord.parser(), "machine"))
+            .map(name ->
+                catalog.require(CatalogKeys.machine(name), MachineRecord.parser(), "machine"))
             .toList();
     requireQuorums(names, downNodes);
     machines.forEach(this::cutOff);
@@ -56,12 +55,11 @@ public record MachineRemoval(CatalogTransaction catalog) {
     NodeRecord node = NodeChanges.remove(nodeId, catalog);
     catalog
         .get(CatalogKeys.machine(nodeId), MachineRecord.parser())
-        .ifPresent(
-            machine -> {
-              catalog.detail("machine", "removed");
-              cutOff(machine);
-              requireGateway(List.of(machine), nodeId);
-            });
+        .ifPresent(machine -> {
+          catalog.detail("machine", "removed");
+          cutOff(machine);
+          requireGateway(List.of(machine), nodeId);
+        });
     return node;
   }
 

@@ -51,13 +51,12 @@ record MachineTokenRules(CatalogTransaction catalog) {
             .setExpiresAtMs(catalog.nowMs() + ttlMs)
             .setCreator(catalog.actor().getSubject());
     staff(token.getCreator())
-        .ifPresent(
-            user -> {
-              token.setCreatorCreatedAtMs(user.getCreatedAtMs());
-              if (request.getSignsIn() && !user.getPasswordHash().isEmpty()) {
-                token.setPasswordDigest(passwordDigest(user));
-              }
-            });
+        .ifPresent(user -> {
+          token.setCreatorCreatedAtMs(user.getCreatedAtMs());
+          if (request.getSignsIn() && !user.getPasswordHash().isEmpty()) {
+            token.setPasswordDigest(passwordDigest(user));
+          }
+        });
     return put(token.build());
   }
 
@@ -71,11 +70,10 @@ record MachineTokenRules(CatalogTransaction catalog) {
       if (replaced.isEmpty() && catalog.getBytes(CatalogKeys.node(name)).isEmpty()) {
         throw AdminErrors.notFound("there is no machine or node " + name + " to replace");
       }
-      replaced.ifPresent(
-          machine ->
-              usual
-                  .setNode(!machine.getNodeAddress().isEmpty())
-                  .setGateway(!machine.getGatewayAddress().isEmpty()));
+      replaced.ifPresent(machine ->
+          usual
+              .setNode(!machine.getNodeAddress().isEmpty())
+              .setGateway(!machine.getGatewayAddress().isEmpty()));
     }
     return hasRole ? asked : usual.build();
   }
@@ -165,13 +163,12 @@ record MachineTokenRules(CatalogTransaction catalog) {
             .build());
     return administrator(token)
         .filter(user -> passwordDigest(user).equals(token.getPasswordDigest()))
-        .map(
-            user ->
-                TokenCreator.newBuilder()
-                    .setUsername(user.getUsername())
-                    .setPasswordHash(user.getPasswordHash())
-                    .setSessionId(RandomBytes.hex(SESSION_ID_BYTES))
-                    .build());
+        .map(user ->
+            TokenCreator.newBuilder()
+                .setUsername(user.getUsername())
+                .setPasswordHash(user.getPasswordHash())
+                .setSessionId(RandomBytes.hex(SESSION_ID_BYTES))
+                .build());
   }
 
   private Optional<UserRecord> administrator(MachineTokenRecord token) {

@@ -108,13 +108,12 @@ public record SecretsDelivery(CatalogTransaction catalog) {
     }
     running()
         .or(() -> catalog.get(CatalogKeys.endedJob(record.getJobId()), JobRecord.parser()))
-        .ifPresent(
-            job ->
-                status
-                    .setRunning(job.getEndedAtMs() == 0)
-                    .setProgress(job.getSummary().getProgress())
-                    .setResult(job.getResult())
-                    .setWarning(job.getWarning()));
+        .ifPresent(job ->
+            status
+                .setRunning(job.getEndedAtMs() == 0)
+                .setProgress(job.getSummary().getProgress())
+                .setResult(job.getResult())
+                .setWarning(job.getWarning()));
     return status;
   }
 }

@@ -130,24 +130,22 @@ public final class BackupSchedules {
       return catalog
           .findTenant(name)
           .filter(TenantRecord::hasBackupSchedule)
-          .map(
-              tenant ->
-                  catalog.update(
-                      tenant,
-                      tenant.toBuilder()
-                          .setBackupSchedule(change.apply(tenant.getBackupSchedule()))
-                          .build()))
+          .map(tenant ->
+              catalog.update(
+                  tenant,
+                  tenant.toBuilder()
+                      .setBackupSchedule(change.apply(tenant.getBackupSchedule()))
+                      .build()))
           .map(TenantRecord::getBackupSchedule);
     }
     Optional<GroupRecord> changed =
         catalog
             .get(CatalogKeys.group(groupId), GroupRecord.parser())
             .filter(GroupRecord::hasBackupSchedule)
-            .map(
-                group ->
-                    group.toBuilder()
-                        .setBackupSchedule(change.apply(group.getBackupSchedule()))
-                        .build());
+            .map(group ->
+                group.toBuilder()
+                    .setBackupSchedule(change.apply(group.getBackupSchedule()))
+                    .build());
     changed.ifPresent(catalog::put);
     return changed.map(GroupRecord::getBackupSchedule);
   }

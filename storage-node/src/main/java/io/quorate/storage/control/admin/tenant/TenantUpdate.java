@@ -31,13 +31,12 @@ public final class TenantUpdate {
     TenantRecord next = applied(present, request, clusterWindowMs);
     Map<String, Long> before = limits(present);
     limits(next)
-        .forEach(
-            (name, limit) -> {
-              long old = before.getOrDefault(name, 0L);
-              if (old != limit) {
-                catalog.detail(name, "from " + text(old) + " to " + text(limit));
-              }
-            });
+        .forEach((name, limit) -> {
+          long old = before.getOrDefault(name, 0L);
+          if (old != limit) {
+            catalog.detail(name, "from " + text(old) + " to " + text(limit));
+          }
+        });
     return catalog.update(
         present,
         request.hasClientCas()

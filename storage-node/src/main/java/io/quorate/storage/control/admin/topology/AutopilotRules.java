@@ -81,13 +81,12 @@ public final class AutopilotRules {
     Map<String, List<String>> members = new HashMap<>();
     catalog
         .groups()
-        .forEach(
-            group ->
-                members.put(
-                    group.getGroupId(),
-                    group.hasChange()
-                        ? Memberships.all(group.getChange().getWanted())
-                        : group.getReplicasList()));
+        .forEach(group ->
+            members.put(
+                group.getGroupId(),
+                group.hasChange()
+                    ? Memberships.all(group.getChange().getWanted())
+                    : group.getReplicasList()));
     MembershipJob.pendingSteps(catalog.claims().running())
         .forEach(step -> members.put(step.getGroupId(), Memberships.all(step)));
     request.getStepsList().forEach(step -> members.put(step.getGroupId(), Memberships.all(step)));

@@ -60,8 +60,7 @@ public final class TakeoverChanges {
       throw AdminErrors.notFound(
           "no cluster with that id has replaced this one; quorate cluster health names the one that has");
     }
-    takeovers.replaceAll(
-        one ->
-            one.getSuccessorId().equals(successor) ? one.toBuilder().setUndone(true).build() : one);
+    takeovers.replaceAll(one ->
+        one.getSuccessorId().equals(successor) ? one.toBuilder().setUndone(true).build() : one);
   }
 }

@@ -182,13 +182,12 @@ public final class CatalogTransaction {
     return reader
         .directory()
         .filter(directory -> directory.view().getEpoch() == epoch)
-        .orElseGet(
-            () ->
-                TenantDirectory.of(
-                    CatalogView.newBuilder()
-                        .addAllTenants(listWritten(CatalogKeys.TENANTS, TenantRecord.parser()))
-                        .addAllRoutes(listWritten(CatalogKeys.ROUTES, ShardRangeRecord.parser()))
-                        .build()));
+        .orElseGet(() ->
+            TenantDirectory.of(
+                CatalogView.newBuilder()
+                    .addAllTenants(listWritten(CatalogKeys.TENANTS, TenantRecord.parser()))
+                    .addAllRoutes(listWritten(CatalogKeys.ROUTES, ShardRangeRecord.parser()))
+                    .build()));
   }
 
   public void put(String name, MessageLite record) {
@@ -319,10 +318,9 @@ public final class CatalogTransaction {
     List<Guard> expected = new ArrayList<>(guards.size());
     guards.forEach((name, mod) -> expected.add(new Guard(CatalogKeys.bytes(name), mod)));
     List<Mutation> changes = new ArrayList<>(writes.size());
-    writes.forEach(
-        (name, value) ->
-            changes.add(
-                new Mutation(CatalogKeys.bytes(name), value.isEmpty(), value.orElse(new byte[0]))));
+    writes.forEach((name, value) ->
+        changes.add(
+            new Mutation(CatalogKeys.bytes(name), value.isEmpty(), value.orElse(new byte[0]))));
     return new CatalogUpdate(expected, changes);
   }
 
@@ -345,11 +343,10 @@ public final class CatalogTransaction {
         NavigableMap<String, CatalogRecord> records = new TreeMap<>();
         stored(prefix, after, (int) Math.min(Integer.MAX_VALUE, (long) limit + written.size()))
             .forEach(record -> records.put(record.key(), record));
-        written.forEach(
-            (name, value) ->
-                value.ifPresentOrElse(
-                    bytes -> records.put(name, new CatalogRecord(name, bytes, 0)),
-                    () -> records.remove(name)));
+        written.forEach((name, value) ->
+            value.ifPresentOrElse(
+                bytes -> records.put(name, new CatalogRecord(name, bytes, 0)),
+                () -> records.remove(name)));
         return records.tailMap(after, false).values().stream().limit(limit).toList();
       }
     };

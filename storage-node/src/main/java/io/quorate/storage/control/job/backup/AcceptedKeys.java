@@ -57,14 +57,13 @@ public final class AcceptedKeys {
     List<String> accepted = new ArrayList<>();
     boolean hasCommonKey = holders.containsValue((long) nodes);
     boolean hasEarlierKey = before.stream().anyMatch(holders::containsKey);
-    holders.forEach(
-        (keyId, count) -> {
-          boolean hasMajority = 2 * count > nodes;
-          boolean stays = before.contains(keyId) && (hasMajority || !hasCommonKey);
-          if (count == nodes || stays || (hasMajority && !hasCommonKey && !hasEarlierKey)) {
-            accepted.add(keyId);
-          }
-        });
+    holders.forEach((keyId, count) -> {
+      boolean hasMajority = 2 * count > nodes;
+      boolean stays = before.contains(keyId) && (hasMajority || !hasCommonKey);
+      if (count == nodes || stays || (hasMajority && !hasCommonKey && !hasEarlierKey)) {
+        accepted.add(keyId);
+      }
+    });
     return accepted;
   }
 }

@@ -205,12 +205,11 @@ public final class BackupJobs implements JobKind {
     if (step.getVersionRulesCount() > 0) {
       catalog
           .findTenant(work.getTenant().getTenantId())
-          .map(
-              copy ->
-                  copy.toBuilder()
-                      .clearVersionRules()
-                      .addAllVersionRules(step.getVersionRulesList())
-                      .build())
+          .map(copy ->
+              copy.toBuilder()
+                  .clearVersionRules()
+                  .addAllVersionRules(step.getVersionRulesList())
+                  .build())
           .ifPresent(catalog::put);
     }
     work.putAllRevisions(step.getRevisionsMap());

@@ -90,13 +90,12 @@ public record BackupPreparation(
     }
     return submit
         .apply(CatalogChange.newBuilder().setDryRun(change).build())
-        .handle(
-            (planned, rejection) ->
-                // A rejected change is submitted too, so that it gets its audit line. No job can
-                // begin with the empty cut.
-                rejection == null && planned.getJob().hasBackup()
-                    ? cut(planned.getJob().getBackup())
-                    : CompletableFuture.completedStage(Cut.getDefaultInstance()))
+        .handle((planned, rejection) ->
+            // A rejected change is submitted too, so that it gets its audit line. No job can
+            // begin with the empty cut.
+            rejection == null && planned.getJob().hasBackup()
+                ? cut(planned.getJob().getBackup())
+                : CompletableFuture.completedStage(Cut.getDefaultInstance()))
         .thenCompose(cut -> cut)
         .thenApply(cut -> withCut(change, cut));
   }

@@ -134,17 +134,16 @@ public final class BackupStoreMonitor implements Executor {
                 .setAdoptBackupStore(AdoptBackupStoreRequest.getDefaultInstance()));
     isAdopting = true;
     var unused =
-        adopted.whenComplete(
-            (changed, error) -> {
-              // Other failures are those of an election, after which the next leader adopts.
-              adoptionFailure =
-                  error != null
-                          && GrpcFailure.unwrap(error) instanceof QuorateException failure
-                          && BackupStore.isOfStore(failure)
-                      ? failure
-                      : null;
-              isAdopting = false;
-            });
+        adopted.whenComplete((changed, error) -> {
+          // Other failures are those of an election, after which the next leader adopts.
+          adoptionFailure =
+              error != null
+                      && GrpcFailure.unwrap(error) instanceof QuorateException failure
+                      && BackupStore.isOfStore(failure)
+                  ? failure
+                  : null;
+          isAdopting = false;
+        });
   }
 
   private void check() {

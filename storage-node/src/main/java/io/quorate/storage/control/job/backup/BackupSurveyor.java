@@ -115,11 +115,10 @@ public final class BackupSurveyor {
       lastInputs = inputs;
     }
     if (isDue(monotonicMs) && isRunning.compareAndSet(false, true)) {
-      periodic.execute(
-          () -> {
-            cache.surveyForHealth();
-            isRunning.set(false);
-          });
+      periodic.execute(() -> {
+        cache.surveyForHealth();
+        isRunning.set(false);
+      });
     }
   }
 
@@ -151,11 +150,9 @@ public final class BackupSurveyor {
   SurveyedCluster cluster(CatalogView view) {
     Map<String, Long> archived = new HashMap<>();
     view.getGroupsList()
-        .forEach(
-            group ->
-                archived.put(
-                    group.getGroupId(),
-                    states.lastReport(group.getGroupId()).getArchivedRevision()));
+        .forEach(group ->
+            archived.put(
+                group.getGroupId(), states.lastReport(group.getGroupId()).getArchivedRevision()));
     archived.values().removeIf(revision -> revision == 0);
     return new SurveyedCluster(
         view.getCluster().getClusterId(),

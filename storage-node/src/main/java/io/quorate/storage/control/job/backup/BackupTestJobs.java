@@ -70,10 +70,8 @@ public final class BackupTestJobs implements JobKind {
             .toList();
     long own =
         running.stream()
-            .filter(
-                work ->
-                    wanted.getRequestedBy() != 0
-                        && work.getRequestedBy() == wanted.getRequestedBy())
+            .filter(work ->
+                wanted.getRequestedBy() != 0 && work.getRequestedBy() == wanted.getRequestedBy())
             .count();
     long ofTenants = running.stream().filter(work -> work.getRequestedBy() != 0).count();
     // Half of the places are kept for staff and schedules.

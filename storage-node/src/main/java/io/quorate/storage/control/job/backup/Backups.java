@@ -187,10 +187,9 @@ final class Backups {
     return work.getGroupsList().stream().allMatch(cut::containsGroups)
         && routes.stream()
             .filter(route -> cut.containsGroups(route.getGroupId()))
-            .allMatch(
-                route ->
-                    cut.getGroupsOrThrow(route.getGroupId()).getRevision()
-                        >= MoveWorks.lastHandover(route).getTargetRevision());
+            .allMatch(route ->
+                cut.getGroupsOrThrow(route.getGroupId()).getRevision()
+                    >= MoveWorks.lastHandover(route).getTargetRevision());
   }
 
   static JobRecord restore(

@@ -50,16 +50,14 @@ final class ManualBackups {
     return catalog
         .findTenant(actor.getTenant())
         .map(TenantRecord::getTenantId)
-        .flatMap(
-            tenantId ->
-                createdAtMs(tenantId, actor.getSubject(), catalog)
-                    .map(
-                        atMs ->
-                            BackupCreator.newBuilder()
-                                .setTenantId(tenantId)
-                                .setUsername(actor.getSubject())
-                                .setCreatedAtMs(atMs)
-                                .build()));
+        .flatMap(tenantId ->
+            createdAtMs(tenantId, actor.getSubject(), catalog)
+                .map(atMs ->
+                    BackupCreator.newBuilder()
+                        .setTenantId(tenantId)
+                        .setUsername(actor.getSubject())
+                        .setCreatedAtMs(atMs)
+                        .build()));
   }
 
   private static Optional<Long> createdAtMs(int tenantId, String user, CatalogTransaction catalog) {

@@ -65,11 +65,10 @@ public final class OriginGossip {
         peers
             .call(peer, Methods.NODE_STATUS, request, TIMEOUT_MS)
             .toCompletableFuture()
-            .exceptionally(
-                e -> {
-                  LOG.debug("origin of the cluster's copy not received node={}", peer, e);
-                  return NodeStatus.getDefaultInstance();
-                });
+            .exceptionally(e -> {
+              LOG.debug("origin of the cluster's copy not received node={}", peer, e);
+              return NodeStatus.getDefaultInstance();
+            });
   }
 
   /** An origin in the future would exempt all backups from retention. */

@@ -60,17 +60,16 @@ public final class RestorabilityFindings {
         .map(RestorableTimes::newestAt)
         .filter(Objects::nonNull)
         .min(Comparator.comparing(Instant::parse))
-        .ifPresent(
-            oldest ->
-                findings.add(
-                    Findings.warning(
-                        "restore_point_old",
-                        "The newest changes of %s can't be restored. The oldest of their last restorable times is %s."
-                            .formatted(
-                                BackupFindings.firstOf(
-                                    lagging.stream().map(RestorableTimes::tenant).toList()),
-                                oldest),
-                        "Remove the cause that another finding names, and make a new backup. See: quorate backup status")));
+        .ifPresent(oldest ->
+            findings.add(
+                Findings.warning(
+                    "restore_point_old",
+                    "The newest changes of %s can't be restored. The oldest of their last restorable times is %s."
+                        .formatted(
+                            BackupFindings.firstOf(
+                                lagging.stream().map(RestorableTimes::tenant).toList()),
+                            oldest),
+                    "Remove the cause that another finding names, and make a new backup. See: quorate backup status")));
     return findings;
   }
 
@@ -98,11 +97,10 @@ public final class RestorabilityFindings {
   static List<RestorableTimes> lagging(BackupStatus status, long allowedMs) {
     Instant limit = Instant.parse(status.checkedAt()).minusMillis(allowedMs);
     return status.tenants().stream()
-        .filter(
-            times ->
-                status.archive()
-                    && times.newestAt() != null
-                    && Instant.parse(times.newestAt()).isBefore(limit))
+        .filter(times ->
+            status.archive()
+                && times.newestAt() != null
+                && Instant.parse(times.newestAt()).isBefore(limit))
         .toList();
   }
 

@@ -53,11 +53,10 @@ record RestoreFallback(
       Map<String, BackupLedger.Mark> marks = store.ledger().marks("");
       return store.newest(isOwner ? unusable.tenant() : "", MAX_LISTED).stream()
           .filter(backup -> RestoreChecks.canReplace(backup, unusable, tenantId))
-          .filter(
-              backup ->
-                  Optional.ofNullable(marks.get(backup.backupId()))
-                      .filter(mark -> mark.isLoss(store.keyIds()))
-                      .isEmpty())
+          .filter(backup ->
+              Optional.ofNullable(marks.get(backup.backupId()))
+                  .filter(mark -> mark.isLoss(store.keyIds()))
+                  .isEmpty())
           .filter(backup -> !needsCurrentKey || store.isUnderCurrentKey(backup.backupId()))
           .findFirst()
           .filter(backup -> isSameState(cut(backup, tenantId, wanted.getAtMs()), wanted))
@@ -80,10 +79,7 @@ record RestoreFallback(
   /** From before a rollback or a cloning, the same time can lead to another history. */
   private static boolean isSameState(Cut found, Cut wanted) {
     return found.getGroupsMap().entrySet().stream()
-        .allMatch(
-            point ->
-                wanted
-                    .getGroupsOrDefault(point.getKey(), point.getValue())
-                    .equals(point.getValue()));
+        .allMatch(point ->
+            wanted.getGroupsOrDefault(point.getKey(), point.getValue()).equals(point.getValue()));
   }
 }

@@ -125,13 +125,12 @@ public final class RestorePreviews implements Service {
     long nowMs = meta.clock().wallMs();
     return CompletableFuture.supplyAsync(() -> start.preview(work, nowMs, view, budget), threads)
         .orTimeout(BUDGET_MS, TimeUnit.MILLISECONDS)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? inAllGroups(found.get(), view, budget)
-                    : CompletableFuture.completedFuture(
-                        incomplete(
-                            "the archive has not reached that time yet; the restore would wait for it")))
+        .thenCompose(found ->
+            found.isPresent()
+                ? inAllGroups(found.get(), view, budget)
+                : CompletableFuture.completedFuture(
+                    incomplete(
+                        "the archive has not reached that time yet; the restore would wait for it")))
         .exceptionally(failure -> explained("", failure));
   }
 
@@ -203,22 +202,20 @@ public final class RestorePreviews implements Service {
       BackupWork work, CatalogView view, Budget budget) {
     List<CompletableFuture<RestoreDifferences>> results = new ArrayList<>();
     routing(work, view)
-        .forEach(
-            (groupId, routing) -> {
-              var request =
-                  CompareRestoreRequest.newBuilder()
-                      .setGroupId(groupId)
-                      .setWork(work)
-                      .setRouting(routing);
-              results.add(inGroup(request.build(), budget).toCompletableFuture());
-            });
+        .forEach((groupId, routing) -> {
+          var request =
+              CompareRestoreRequest.newBuilder()
+                  .setGroupId(groupId)
+                  .setWork(work)
+                  .setRouting(routing);
+          results.add(inGroup(request.build(), budget).toCompletableFuture());
+        });
     return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            ended -> {
-              RestoreTally tally = new RestoreTally();
-              results.forEach(result -> tally.add(result.join()));
-              return tally.result();
-            });
+        .thenApply(ended -> {
+          RestoreTally tally = new RestoreTally();
+          results.forEach(result -> tally.add(result.join()));
+          return tally.result();
+        });
   }
 
   /** By group, the routes that the restore writes to, and their tenants. */
@@ -253,18 +250,17 @@ public final class RestorePreviews implements Service {
             request.getGroupId(),
             request.toBuilder().setBudgetMs((int) leftMs).build(),
             leftMs + REPLY_MS)
-        .exceptionallyCompose(
-            failure -> {
-              if (budget.leftMs() > RETRY_MS
-                  && GrpcFailure.unwrap(failure) instanceof QuorateException known
-                  && known.code().isTransient()) {
-                Executor later = CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS);
-                return CompletableFuture.completedFuture(request)
-                    .thenComposeAsync(same -> inGroup(same, budget), later);
-              }
-              return CompletableFuture.completedFuture(
-                  explained("group " + request.getGroupId() + ": ", failure));
-            });
+        .exceptionallyCompose(failure -> {
+          if (budget.leftMs() > RETRY_MS
+              && GrpcFailure.unwrap(failure) instanceof QuorateException known
+              && known.code().isTransient()) {
+            Executor later = CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS);
+            return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(same -> inGroup(same, budget), later);
+          }
+          return CompletableFuture.completedFuture(
+              explained("group " + request.getGroupId() + ": ", failure));
+        });
   }
 
   private CompletionStage<RestoreDifferences> compare(CompareRestoreRequest request) {

@@ -229,17 +229,16 @@ public record RestoreStart(
     if (!records.hasTenant(BootstrapPlan.DEFAULT_TENANT_ID)) {
       batch.setAbsentTenantId(BootstrapPlan.DEFAULT_TENANT_ID);
     }
-    records.forEach(
-        (name, record) -> {
-          batch.addRowsBuilder().setName(name).setRecord(ByteString.copyFrom(record));
-          records
-              .groupCount(name, record)
-              .ifPresent(count -> batch.putGroupCounts(count.tenantId(), count.groups()));
-          // An issuer can be as large as the largest value.
-          if (batch.getRowsCount() >= BATCH_ROWS || name.startsWith(CatalogKeys.ISSUERS)) {
-            write(meta, job, batch.addAllReservedGroups(records.reservedGroups()));
-          }
-        });
+    records.forEach((name, record) -> {
+      batch.addRowsBuilder().setName(name).setRecord(ByteString.copyFrom(record));
+      records
+          .groupCount(name, record)
+          .ifPresent(count -> batch.putGroupCounts(count.tenantId(), count.groups()));
+      // An issuer can be as large as the largest value.
+      if (batch.getRowsCount() >= BATCH_ROWS || name.startsWith(CatalogKeys.ISSUERS)) {
+        write(meta, job, batch.addAllReservedGroups(records.reservedGroups()));
+      }
+    });
     write(meta, job, batch.addAllReservedGroups(records.reservedGroups()));
   }
 

@@ -47,13 +47,12 @@ public final class ScheduledBackups {
         due -> !tasks.isPaused(task(due.tenant().getName(), due.group()));
     return tasks
         .plan("run the backup schedules", () -> next(tenants, context, parallel, mayBegin))
-        .map(
-            planned -> {
-              CreateBackupRequest backup = planned.change().getCreateBackup();
-              return planned.change().hasCreateBackup()
-                  ? new PlannedChange(task(backup.getTenant(), backup.getGroup()), planned.change())
-                  : planned;
-            });
+        .map(planned -> {
+          CreateBackupRequest backup = planned.change().getCreateBackup();
+          return planned.change().hasCreateBackup()
+              ? new PlannedChange(task(backup.getTenant(), backup.getGroup()), planned.change())
+              : planned;
+        });
   }
 
   private static String task(String tenant, String group) {
@@ -90,12 +89,11 @@ public final class ScheduledBackups {
         .filter(due -> isDue(due.schedule(), gapAtMs, context.nowMs()))
         .filter(mayBegin)
         .filter(due -> !isDamaged(due, tenants))
-        .filter(
-            due ->
-                context
-                    .handoversBefore(Claim.tenant(Use.SCHEDULED_BACKUP, due.tenant()))
-                    .findAny()
-                    .isEmpty())
+        .filter(due ->
+            context
+                .handoversBefore(Claim.tenant(Use.SCHEDULED_BACKUP, due.tenant()))
+                .findAny()
+                .isEmpty())
         // A restore can take hours, and a group that kept its turn would stop all other schedules.
         .filter(due -> due.group().isEmpty() || running.stream().noneMatch(BackupJob::isRestore))
         // A schedule of every minute must not starve the others.
@@ -108,11 +106,10 @@ public final class ScheduledBackups {
         .findFirst()
         // A backup of the cluster or of a group runs alone, and keeps its turn while it waits.
         .filter(due -> due.tenant().getShards() > 0 || running.isEmpty())
-        .map(
-            due ->
-                CreateBackupRequest.newBuilder()
-                    .setTenant(due.tenant().getName())
-                    .setGroup(due.group()))
+        .map(due ->
+            CreateBackupRequest.newBuilder()
+                .setTenant(due.tenant().getName())
+                .setGroup(due.group()))
         .map(backup -> CatalogChange.newBuilder().setCreateBackup(backup.setScheduled(true)));
   }
 

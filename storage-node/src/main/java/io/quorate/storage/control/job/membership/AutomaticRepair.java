@@ -28,11 +28,10 @@ public record AutomaticRepair(
     return view.getGroupsList().stream()
         // A recovered catalog may not know the group's members.
         .filter(group -> group.getKnownEpoch() == 0)
-        .flatMap(
-            group ->
-                group.getReplicasList().stream()
-                    .filter(nodeId -> states.isDamaged(nodeId, group, nowMs))
-                    .flatMap(nodeId -> repair(nodeId, group).stream()))
+        .flatMap(group ->
+            group.getReplicasList().stream()
+                .filter(nodeId -> states.isDamaged(nodeId, group, nowMs))
+                .flatMap(nodeId -> repair(nodeId, group).stream()))
         .findFirst()
         .map(job -> CatalogChange.newBuilder().setChangeMembers(job));
   }
@@ -55,10 +54,8 @@ public record AutomaticRepair(
             .stream()
             .filter(member -> member.getCaughtUp() && !member.getLearner())
             .map(ObservedMember::getNodeId)
-            .filter(
-                voter ->
-                    others.getVotersList().contains(voter)
-                        && !states.isDamaged(voter, group, nowMs))
+            .filter(voter ->
+                others.getVotersList().contains(voter) && !states.isDamaged(voter, group, nowMs))
             .count();
     if (2 * healthy <= members.getVotersCount()) {
       return Optional.empty();

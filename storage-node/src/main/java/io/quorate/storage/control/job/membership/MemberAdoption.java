@@ -27,14 +27,13 @@ public final class MemberAdoption {
     }
     return view.getGroupsList().stream()
         .filter(group -> group.getKnownEpoch() != 0 && MembershipJob.isIdle(group, view))
-        .flatMap(
-            group ->
-                states
-                    .members(group.getGroupId(), nowMs)
-                    .filter(actual -> !Memberships.areSame(actual, Memberships.of(group)))
-                    .filter(actual -> areListed(actual, view))
-                    .map(actual -> job(group, actual))
-                    .stream())
+        .flatMap(group ->
+            states
+                .members(group.getGroupId(), nowMs)
+                .filter(actual -> !Memberships.areSame(actual, Memberships.of(group)))
+                .filter(actual -> areListed(actual, view))
+                .map(actual -> job(group, actual))
+                .stream())
         .findFirst();
   }
 

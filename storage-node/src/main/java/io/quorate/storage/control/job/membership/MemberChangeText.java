@@ -27,15 +27,14 @@ final class MemberChangeText {
     Set<String> groups = new TreeSet<>();
     Set<String> from = new TreeSet<>();
     Set<String> to = new TreeSet<>();
-    wanted.forEach(
-        (groupId, after) -> {
-          List<String> before = nodesOf.apply(groupId);
-          before.stream().filter(node -> !after.contains(node)).forEach(from::add);
-          after.stream().filter(node -> !before.contains(node)).forEach(to::add);
-          if (!Set.copyOf(before).equals(Set.copyOf(after))) {
-            groups.add(groupId);
-          }
-        });
+    wanted.forEach((groupId, after) -> {
+      List<String> before = nodesOf.apply(groupId);
+      before.stream().filter(node -> !after.contains(node)).forEach(from::add);
+      after.stream().filter(node -> !before.contains(node)).forEach(to::add);
+      if (!Set.copyOf(before).equals(Set.copyOf(after))) {
+        groups.add(groupId);
+      }
+    });
     if (groups.isEmpty()) {
       return "";
     } else if (from.isEmpty()) {

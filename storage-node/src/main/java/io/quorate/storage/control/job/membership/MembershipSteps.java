@@ -245,16 +245,15 @@ public final class MembershipSteps {
     return replica
         .changeMembers(voters, learners)
         .thenCompose(changed -> changed ? DONE : finish(replica, change, leaves))
-        .whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                LOG.info(
-                    "membership change step failed, retrying group={} job={} error={}",
-                    replica.groupId(),
-                    change.getJobId(),
-                    error.getMessage());
-              }
-            });
+        .whenComplete((done, error) -> {
+          if (error != null) {
+            LOG.info(
+                "membership change step failed, retrying group={} job={} error={}",
+                replica.groupId(),
+                change.getJobId(),
+                error.getMessage());
+          }
+        });
   }
 
   private CompletionStage<String> finish(RaftReplica replica, GroupChange change, boolean leaves) {

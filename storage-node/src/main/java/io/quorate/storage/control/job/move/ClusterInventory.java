@@ -88,23 +88,21 @@ final class ClusterInventory {
 
   private void divideRoutes() {
     Map<Integer, List<Listing>> listings = new HashMap<>();
-    inventories.forEach(
-        (groupId, inventory) -> {
-          for (ShardInventory.Owned owned : inventory.getOwnedList()) {
-            listings
-                .computeIfAbsent(owned.getTenantId(), id -> new ArrayList<>())
-                .add(new Listing(groupId, owned));
-          }
-          inventory.getMovesList().stream()
-              .filter(status -> isOrphaned(status.getMove().getMoveId()))
-              .forEach(
-                  status ->
-                      orphans.add(
-                          new OrphanedMove(
-                              groupId,
-                              status,
-                              isSuperseded(status.getMove()) || wasReplaced(groupId, status))));
-        });
+    inventories.forEach((groupId, inventory) -> {
+      for (ShardInventory.Owned owned : inventory.getOwnedList()) {
+        listings
+            .computeIfAbsent(owned.getTenantId(), id -> new ArrayList<>())
+            .add(new Listing(groupId, owned));
+      }
+      inventory.getMovesList().stream()
+          .filter(status -> isOrphaned(status.getMove().getMoveId()))
+          .forEach(status ->
+              orphans.add(
+                  new OrphanedMove(
+                      groupId,
+                      status,
+                      isSuperseded(status.getMove()) || wasReplaced(groupId, status))));
+    });
     for (ShardRangeRecord route : view.getRoutesList()) {
       int tenantId = route.getTenantId();
       List<OrphanedMove> staged =
@@ -130,11 +128,10 @@ final class ClusterInventory {
         .flatMap(inventory -> inventory.getMovesList().stream())
         .filter(status -> MovePhases.isSource(status.getPhase()))
         .map(MoveStatus::getMove)
-        .anyMatch(
-            later ->
-                later.getMoveId() > move.getMoveId()
-                    && later.getTenantId() == move.getTenantId()
-                    && ShardCopies.overlap(later, move.getFirstShard(), move.getLastShard()));
+        .anyMatch(later ->
+            later.getMoveId() > move.getMoveId()
+                && later.getTenantId() == move.getTenantId()
+                && ShardCopies.overlap(later, move.getFirstShard(), move.getLastShard()));
   }
 
   /** Whether the catalog has committed a later copy of some of the same shards in this group. */
@@ -144,10 +141,9 @@ final class ClusterInventory {
         .filter(route -> ShardCopies.overlap(move, route.getFirstShard(), route.getLastShard()))
         .flatMap(route -> route.getHandoversList().stream())
         .filter(handover -> !handover.getSource().isEmpty() && handover.getTarget().equals(groupId))
-        .anyMatch(
-            handover ->
-                handover.getEpoch() > move.getMoveId()
-                    && handover.getTargetRevision() > copy.getRevision());
+        .anyMatch(handover ->
+            handover.getEpoch() > move.getMoveId()
+                && handover.getTargetRevision() > copy.getRevision());
   }
 
   /** Whether a group has been unused since a removal that the catalog has lost. */
@@ -197,10 +193,9 @@ final class ClusterInventory {
   boolean areMarkedAsLost(ShardCopies copies) {
     return tenants
         .find(copies.route().getTenantId())
-        .filter(
-            tenant ->
-                IntStream.rangeClosed(copies.first(), copies.last())
-                    .allMatch(shard -> LostShards.contains(tenant, shard)))
+        .filter(tenant ->
+            IntStream.rangeClosed(copies.first(), copies.last())
+                .allMatch(shard -> LostShards.contains(tenant, shard)))
         .isPresent();
   }
 
@@ -208,10 +203,9 @@ final class ClusterInventory {
   boolean areBeingHandedOver(ShardCopies copies) {
     return view.getJobsList().stream()
         .flatMap(job -> MoveCodec.outcome(job.getMove()).stream())
-        .anyMatch(
-            outcome ->
-                outcome instanceof MoveOutcome.Rerouted rerouted
-                    && rerouted.epoch() == copies.route().getEpoch());
+        .anyMatch(outcome ->
+            outcome instanceof MoveOutcome.Rerouted rerouted
+                && rerouted.epoch() == copies.route().getEpoch());
   }
 
   /** Whether the routed group starts the shards by itself, as it does those of a new tenant. */

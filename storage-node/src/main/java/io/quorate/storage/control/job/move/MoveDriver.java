@@ -111,12 +111,11 @@ public final class MoveDriver {
   public CompletionStage<Pace> step(MoveWork work, boolean mayPause) {
     learn(work);
     return (outcome == null ? prepare(mayPause) : complete(outcome))
-        .whenComplete(
-            (pace, error) -> {
-              if (error != null) {
-                failed(GrpcFailure.unwrap(error));
-              }
-            });
+        .whenComplete((pace, error) -> {
+          if (error != null) {
+            failed(GrpcFailure.unwrap(error));
+          }
+        });
   }
 
   /** Whether only the handover is left, which takes moments once no other job prevents it. */
@@ -175,16 +174,15 @@ public final class MoveDriver {
   private CompletionStage<Pace> freeze() {
     pausedMs = OptionalLong.of(ports.monotonicMs());
     return call(move.getSource(), MoveCommand.newBuilder().setFreeze(true))
-        .thenApply(
-            reply -> {
-              if (!reply.getHasTransactions() || ++drains >= MAX_DRAINS) {
-                return sourceReplied(statusIn(reply, move.getSource()));
-              }
-              // Nothing is paused, so the copy is kept. The transactions that waited run meanwhile.
-              pausedMs = OptionalLong.empty();
-              isCaughtUp = false;
-              return Pace.LATER;
-            });
+        .thenApply(reply -> {
+          if (!reply.getHasTransactions() || ++drains >= MAX_DRAINS) {
+            return sourceReplied(statusIn(reply, move.getSource()));
+          }
+          // Nothing is paused, so the copy is kept. The transactions that waited run meanwhile.
+          pausedMs = OptionalLong.empty();
+          isCaughtUp = false;
+          return Pace.LATER;
+        });
   }
 
   private Pace sourceReplied(MoveStatus status) {
@@ -200,11 +198,10 @@ public final class MoveDriver {
 
   private CompletionStage<Pace> prepareTarget(MoveCommand.Builder command) {
     return send(move.getTarget(), command)
-        .thenApply(
-            status -> {
-              target = require(status, move.getTarget(), MovePhases::isStaging);
-              return Pace.AT_ONCE;
-            });
+        .thenApply(status -> {
+          target = require(status, move.getTarget(), MovePhases::isStaging);
+          return Pace.AT_ONCE;
+        });
   }
 
   private MoveStatus require(MoveStatus status, String groupId, Predicate<MovePhase> isExpected) {
@@ -224,10 +221,9 @@ public final class MoveDriver {
         MoveCall.newBuilder()
             .setExport(MoveCall.Export.newBuilder().setMove(move).setCursor(cursor));
     return call(move.getSource(), export)
-        .thenCompose(
-            reply ->
-                prepareTarget(MoveCommand.newBuilder().setStage(reply.getPage()))
-                    .thenApply(staged -> copied(reply, mayPause)));
+        .thenCompose(reply ->
+            prepareTarget(MoveCommand.newBuilder().setStage(reply.getPage()))
+                .thenApply(staged -> copied(reply, mayPause)));
   }
 
   /** A full disk does not end the copy itself, which may be meant to relieve that disk. */
@@ -286,29 +282,26 @@ public final class MoveDriver {
     MoveCommand.Builder clean = MoveCommand.newBuilder().setClean(true);
     if (!isDone(target)) {
       return send(move.getTarget(), clean)
-          .thenApply(
-              status -> {
-                target = requireResolved(status);
-                return Pace.THROTTLED;
-              });
+          .thenApply(status -> {
+            target = requireResolved(status);
+            return Pace.THROTTLED;
+          });
     } else if (!isDone(source)) {
       return send(move.getSource(), clean)
-          .thenApply(
-              status -> {
-                source = requireResolved(status);
-                return Pace.THROTTLED;
-              });
+          .thenApply(status -> {
+            source = requireResolved(status);
+            return Pace.THROTTLED;
+          });
     }
     // A recovery may have set the target back while the source deleted its rows.
     return resolve(decided)
-        .thenCompose(
-            checked ->
-                source != null && target != null && isDone(source) && isDone(target)
-                    ? record(
-                        MoveEvent.newBuilder()
-                            .setCleaned(true)
-                            .setPauseMs((int) Math.min(Integer.MAX_VALUE, pauseMs)))
-                    : CompletableFuture.completedStage(Pace.AT_ONCE));
+        .thenCompose(checked ->
+            source != null && target != null && isDone(source) && isDone(target)
+                ? record(
+                    MoveEvent.newBuilder()
+                        .setCleaned(true)
+                        .setPauseMs((int) Math.min(Integer.MAX_VALUE, pauseMs)))
+                : CompletableFuture.completedStage(Pace.AT_ONCE));
   }
 
   private MoveStatus requireResolved(MoveStatus status) {
@@ -340,12 +333,10 @@ public final class MoveDriver {
     if (decided instanceof MoveOutcome.Aborted) {
       return send(move.getSource(), release).thenCombine(atTarget, this::resolved);
     }
-    return atTarget.thenCompose(
-        ofTarget ->
-            ofTarget.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED
-                ? reportLostCopy()
-                : send(move.getSource(), release)
-                    .thenApply(ofSource -> resolved(ofSource, ofTarget)));
+    return atTarget.thenCompose(ofTarget ->
+        ofTarget.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED
+            ? reportLostCopy()
+            : send(move.getSource(), release).thenApply(ofSource -> resolved(ofSource, ofTarget)));
   }
 
   private Pace resolved(MoveStatus ofSource, MoveStatus ofTarget) {
@@ -364,22 +355,20 @@ public final class MoveDriver {
     MoveCommand.Builder probe = MoveCommand.newBuilder().setMove(move).setBeginExport(true);
     return call(move.getSource(), MoveCall.newBuilder().setCommand(probe))
         .thenApply(MoveReply::getStatus)
-        .thenCompose(
-            ofSource ->
-                record(
-                    ofSource.getMove().getMoveId() >= move.getMoveId() && isResolved(ofSource)
-                        ? MoveEvent.newBuilder().setLoseCopy(true)
-                        : MoveEvent.newBuilder().setTakeBack(true)));
+        .thenCompose(ofSource ->
+            record(
+                ofSource.getMove().getMoveId() >= move.getMoveId() && isResolved(ofSource)
+                    ? MoveEvent.newBuilder().setLoseCopy(true)
+                    : MoveEvent.newBuilder().setTakeBack(true)));
   }
 
   private CompletionStage<Pace> record(MoveEvent.Builder event) {
     return ports
         .record(event.setMoveId(move.getMoveId()).build())
-        .thenApply(
-            work -> {
-              learn(work);
-              return work.getCurrent().equals(move) ? Pace.AT_ONCE : Pace.NEVER;
-            });
+        .thenApply(work -> {
+          learn(work);
+          return work.getCurrent().equals(move) ? Pace.AT_ONCE : Pace.NEVER;
+        });
   }
 
   private CompletionStage<MoveStatus> send(String groupId, MoveCommand.Builder command) {
@@ -406,12 +395,11 @@ public final class MoveDriver {
     long startMs = ports.monotonicMs();
     return ports
         .call(call.build(), pausedMs.isPresent() ? waits.pausedCallMs(isDraining) : CALL_MS)
-        .thenApply(
-            reply -> {
-              if (!isDraining) {
-                waits.replied(ports.monotonicMs() - startMs);
-              }
-              return reply;
-            });
+        .thenApply(reply -> {
+          if (!isDraining) {
+            waits.replied(ports.monotonicMs() - startMs);
+          }
+          return reply;
+        });
   }
 }

@@ -106,14 +106,13 @@ public final class MoveDrivers {
   /** What the current moves have staged. Thread-safe. */
   public List<CopyProgress> progress() {
     return running.values().stream()
-        .map(
-            run ->
-                CopyProgress.newBuilder()
-                    .setJobId(run.jobId)
-                    .setGroupId(run.move.getTarget())
-                    .setKeys(run.staged.getKeys())
-                    .setBytesDone(run.staged.getBytes())
-                    .build())
+        .map(run ->
+            CopyProgress.newBuilder()
+                .setJobId(run.jobId)
+                .setGroupId(run.move.getTarget())
+                .setKeys(run.staged.getKeys())
+                .setBytesDone(run.staged.getBytes())
+                .build())
         .toList();
   }
 
@@ -133,13 +132,12 @@ public final class MoveDrivers {
     return view.getRoutesList().stream()
         .filter(route -> route.getGroupId().equals(group.groupId()) && ownership.lacks(route))
         .limit(MAX_ABSENT_RANGES)
-        .map(
-            route ->
-                AbsentShards.newBuilder()
-                    .setTenantId(route.getTenantId())
-                    .setFirstShard(route.getFirstShard())
-                    .setLastShard(route.getLastShard())
-                    .build())
+        .map(route ->
+            AbsentShards.newBuilder()
+                .setTenantId(route.getTenantId())
+                .setFirstShard(route.getFirstShard())
+                .setLastShard(route.getLastShard())
+                .build())
         .toList();
   }
 
@@ -233,21 +231,17 @@ public final class MoveDrivers {
       }
       return calls
           .call(ShardExport.atLevel(call, view().getCluster().getFormatLevel()), timeoutMs)
-          .thenApply(
-              reply -> {
-                MovePhase phase = reply.getStatus().getPhase();
-                if (reply.hasStatus() && phases.put(call.getGroupId(), phase) != phase) {
-                  LOG.info(
-                      "move phase reached job={} phase={} group={}",
-                      jobId,
-                      phase,
-                      call.getGroupId());
-                }
-                if (call.getCommand().hasStage()) {
-                  staged = reply.getStatus();
-                }
-                return reply;
-              });
+          .thenApply(reply -> {
+            MovePhase phase = reply.getStatus().getPhase();
+            if (reply.hasStatus() && phases.put(call.getGroupId(), phase) != phase) {
+              LOG.info(
+                  "move phase reached job={} phase={} group={}", jobId, phase, call.getGroupId());
+            }
+            if (call.getCommand().hasStage()) {
+              staged = reply.getStatus();
+            }
+            return reply;
+          });
     }
 
     @Override

@@ -53,12 +53,11 @@ record MoveRepair(ClusterInventory cluster) {
   List<CatalogChange.Builder> changes() {
     List<CatalogChange.Builder> claims =
         cluster.shards.stream()
-            .flatMap(
-                copies ->
-                    RouteRule.of(copies, cluster)
-                        .correction(copies, cluster)
-                        .map(handover -> claim(copies, handover))
-                        .stream())
+            .flatMap(copies ->
+                RouteRule.of(copies, cluster)
+                    .correction(copies, cluster)
+                    .map(handover -> claim(copies, handover))
+                    .stream())
             .toList();
     return !claims.isEmpty()
         ? claims
@@ -83,12 +82,11 @@ record MoveRepair(ClusterInventory cluster) {
   /** The next steps of the orphaned moves. */
   List<MoveCall> commands() {
     return cluster.orphans.stream()
-        .flatMap(
-            orphan ->
-                OrphanRule.of(orphan, cluster)
-                    .command(orphan, cluster)
-                    .map(command -> call(orphan.groupId(), command))
-                    .stream())
+        .flatMap(orphan ->
+            OrphanRule.of(orphan, cluster)
+                .command(orphan, cluster)
+                .map(command -> call(orphan.groupId(), command))
+                .stream())
         .toList();
   }
 
@@ -108,10 +106,8 @@ record MoveRepair(ClusterInventory cluster) {
             .filter(owner -> owner.epoch() < copies.route().getEpoch())
             .map(Listing::groupId)
             .filter(groupId -> !copies.areRoutedTo(groupId) && !cluster.isMoving(groupId, tenantId))
-            .forEach(
-                groupId ->
-                    oneForEachTenant.putIfAbsent(
-                        groupId + "/" + tenantId, release(groupId, copies)));
+            .forEach(groupId ->
+                oneForEachTenant.putIfAbsent(groupId + "/" + tenantId, release(groupId, copies)));
       }
     }
     return List.copyOf(oneForEachTenant.values());

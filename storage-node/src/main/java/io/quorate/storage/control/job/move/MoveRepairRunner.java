@@ -92,13 +92,12 @@ final class MoveRepairRunner {
                   }
                 },
                 threads)
-            .exceptionally(
-                error -> {
-                  LOG.warn(
-                      "routes not checked after a recovery, retrying error={}",
-                      GrpcFailure.unwrap(error).toString());
-                  return null;
-                });
+            .exceptionally(error -> {
+              LOG.warn(
+                  "routes not checked after a recovery, retrying error={}",
+                  GrpcFailure.unwrap(error).toString());
+              return null;
+            });
   }
 
   /** Returns whether routes and groups agree. */
@@ -158,11 +157,10 @@ final class MoveRepairRunner {
           calls
               .call(MoveCall.newBuilder().setGroupId(groupId).setInventory(true).build(), CALL_MS)
               .thenAccept(reply -> inventories.put(groupId, reply.getInventory()))
-              .exceptionally(
-                  error -> {
-                    LOG.debug("no inventory group={}", groupId, error);
-                    return null;
-                  })
+              .exceptionally(error -> {
+                LOG.debug("no inventory group={}", groupId, error);
+                return null;
+              })
               .toCompletableFuture());
     }
     replies.forEach(CompletableFuture::join);

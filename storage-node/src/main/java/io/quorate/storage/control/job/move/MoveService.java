@@ -69,15 +69,14 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
     return switch (call.getCallCase()) {
       case COMMAND -> command(group, call);
       case EXPORT ->
-          group.readState(
-              view -> {
-                long moveId = call.getExport().getMove().getMoveId();
-                group.historyHolds().requireIntact(new Holder(Kind.MOVE, moveId));
-                return reply
-                    .setDiskFull(group.isDiskFull())
-                    .setPage(ShardExport.read(view, call.getExport(), group.nowMs(), pageRows))
-                    .build();
-              });
+          group.readState(view -> {
+            long moveId = call.getExport().getMove().getMoveId();
+            group.historyHolds().requireIntact(new Holder(Kind.MOVE, moveId));
+            return reply
+                .setDiskFull(group.isDiskFull())
+                .setPage(ShardExport.read(view, call.getExport(), group.nowMs(), pageRows))
+                .build();
+          });
       case INVENTORY ->
           group.readState(view -> reply.setInventory(view.ownership().inventory()).build());
       case CALL_NOT_SET ->
@@ -101,17 +100,16 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
     return group
         .locks()
         .inTurn(LockWait.drain(command.getMove().getTenantId()), drainMs, propose)
-        .exceptionally(
-            failure -> {
-              QuorateException error = Failures.of(failure);
-              if (error.code() != ErrorCode.KEY_LOCKED) {
-                throw error;
-              } else if (call.getDrainMs() == 0) {
-                // An earlier version would repeat the call, and then blame a missing leader.
-                throw MoveWaits.notDrained(group.groupId());
-              }
-              return MoveReply.newBuilder().setHasTransactions(true).build();
-            });
+        .exceptionally(failure -> {
+          QuorateException error = Failures.of(failure);
+          if (error.code() != ErrorCode.KEY_LOCKED) {
+            throw error;
+          } else if (call.getDrainMs() == 0) {
+            // An earlier version would repeat the call, and then blame a missing leader.
+            throw MoveWaits.notDrained(group.groupId());
+          }
+          return MoveReply.newBuilder().setHasTransactions(true).build();
+        });
   }
 
   private static MoveReply reply(Group group, CommandResult result) {

@@ -123,12 +123,11 @@ enum OrphanRule {
               .max();
       return epoch.isPresent()
           && moved.stream()
-              .allMatch(
-                  copies ->
-                      copies.areRoutedTo(groupId)
-                          ? !copies.haveLeft()
-                          : copies.areOtherCopiesSpare()
-                              && copies.routedOwner().orElseThrow().epoch() > epoch.getAsLong());
+              .allMatch(copies ->
+                  copies.areRoutedTo(groupId)
+                      ? !copies.haveLeft()
+                      : copies.areOtherCopiesSpare()
+                          && copies.routedOwner().orElseThrow().epoch() > epoch.getAsLong());
     }
   }
 
@@ -169,11 +168,10 @@ enum OrphanRule {
   static OrphanRule of(OrphanedMove orphan, ClusterInventory cluster) {
     List<ShardCopies> moved = cluster.shardsOf(orphan);
     return Arrays.stream(values())
-        .filter(
-            row ->
-                row.side.is(orphan)
-                    && row.routes.are(moved, orphan.groupId(), cluster)
-                    && row.known.is(orphan, cluster))
+        .filter(row ->
+            row.side.is(orphan)
+                && row.routes.are(moved, orphan.groupId(), cluster)
+                && row.known.is(orphan, cluster))
         .findFirst()
         .orElseThrow();
   }

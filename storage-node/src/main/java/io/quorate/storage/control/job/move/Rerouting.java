@@ -120,12 +120,11 @@ final class Rerouting {
       if (first <= last && route.getEpoch() < claim.getEpoch()) {
         catalog
             .findTenant(claim.getTenantId())
-            .ifPresent(
-                tenant -> {
-                  catalog.audit().setTenant(tenant.getName());
-                  correct(tenant, first, last, handover, catalog);
-                  TenantMoves.routesChanged(tenant.getTenantId(), catalog);
-                });
+            .ifPresent(tenant -> {
+              catalog.audit().setTenant(tenant.getName());
+              correct(tenant, first, last, handover, catalog);
+              TenantMoves.routesChanged(tenant.getTenantId(), catalog);
+            });
       }
     }
   }

@@ -140,11 +140,10 @@ enum RouteRule {
 
   static RouteRule of(ShardCopies copies, ClusterInventory cluster) {
     return Arrays.stream(values())
-        .filter(
-            row ->
-                row.catalog.says(copies, cluster)
-                    && row.routed.says(copies, cluster)
-                    && row.anyGroup.says(copies, cluster))
+        .filter(row ->
+            row.catalog.says(copies, cluster)
+                && row.routed.says(copies, cluster)
+                && row.anyGroup.says(copies, cluster))
         .findFirst()
         .orElseThrow();
   }

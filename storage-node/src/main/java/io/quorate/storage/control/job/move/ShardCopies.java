@@ -57,9 +57,8 @@ record ShardCopies(
               first,
               end - 1,
               listings.stream()
-                  .filter(
-                      one ->
-                          one.shards.getFirstShard() <= first && first <= one.shards.getLastShard())
+                  .filter(one ->
+                      one.shards.getFirstShard() <= first && first <= one.shards.getLastShard())
                   .toList(),
               staged.stream().filter(one -> overlap(one.move(), first, first)).toList()));
       next = end;
@@ -135,15 +134,13 @@ record ShardCopies(
     return route.getHandoversList().stream()
         .filter(Handover::getLost)
         .max(Comparator.comparingLong(Handover::getEpoch))
-        .flatMap(
-            loss ->
-                newest(
-                    owners()
-                        .filter(
-                            owner ->
-                                owner.epoch() < loss.getEpoch()
-                                    && !owner.groupId.equals(loss.getTarget())
-                                    && !areRoutedTo(owner.groupId))));
+        .flatMap(loss ->
+            newest(
+                owners()
+                    .filter(owner ->
+                        owner.epoch() < loss.getEpoch()
+                            && !owner.groupId.equals(loss.getTarget())
+                            && !areRoutedTo(owner.groupId))));
   }
 
   private static Optional<Listing> newest(Stream<Listing> owners) {

@@ -197,14 +197,13 @@ final class TenantMoves {
         Handover.newBuilder().setEpoch(epoch).setTarget(move.getTarget()).setLost(true);
     catalog
         .findTenant(move.getTenantId())
-        .ifPresent(
-            tenant -> {
-              catalog.audit().setTenant(tenant.getName());
-              catalog.detail("lost_shards", move.getFirstShard() + "-" + move.getLastShard());
-              job.setError(job.getError() + ". " + LostShards.remedy(tenant.getName()));
-              Rerouting.correct(
-                  tenant, move.getFirstShard(), move.getLastShard(), lost.build(), catalog);
-            });
+        .ifPresent(tenant -> {
+          catalog.audit().setTenant(tenant.getName());
+          catalog.detail("lost_shards", move.getFirstShard() + "-" + move.getLastShard());
+          job.setError(job.getError() + ". " + LostShards.remedy(tenant.getName()));
+          Rerouting.correct(
+              tenant, move.getFirstShard(), move.getLastShard(), lost.build(), catalog);
+        });
   }
 
   /** Aborts a tenant's undecided move, whose source may no longer have the shards. */
@@ -234,10 +233,8 @@ final class TenantMoves {
     Rerouting.carryLongFloor(move.getTarget(), move.getSource(), catalog);
     catalog
         .findTenant(move.getTenantId())
-        .ifPresent(
-            tenant ->
-                Rerouting.correct(
-                    tenant, move.getFirstShard(), move.getLastShard(), back, catalog));
+        .ifPresent(tenant ->
+            Rerouting.correct(tenant, move.getFirstShard(), move.getLastShard(), back, catalog));
     work.setMovedShards(work.getMovedShards() - MoveWorks.shards(move))
         .setMovedKeys(work.getMovedKeys() - undone.keys())
         .setMovedBytes(work.getMovedBytes() - undone.bytes());

@@ -64,10 +64,8 @@ public final class LostHistory {
   private static void requireUpgradedMembers(WantedMembers step, CatalogTransaction catalog) {
     List<String> outdated =
         Memberships.all(step).stream()
-            .filter(
-                nodeId ->
-                    NodeChanges.node(nodeId, catalog).getFormatLevel()
-                        < FormatLevel.RECOVERY.number())
+            .filter(nodeId ->
+                NodeChanges.node(nodeId, catalog).getFormatLevel() < FormatLevel.RECOVERY.number())
             .toList();
     if (!outdated.isEmpty()) {
       throw conflict(

@@ -108,17 +108,16 @@ public final class GroupRevert {
    */
   public RevertCounts.Builder plan() {
     RevertCounts.Builder counts = RevertCounts.newBuilder();
-    forEachDifference(
-        (view, key) -> {
-          count(key.effect(), counts);
-          if (key.effect() != RevertEffect.SKIP) {
-            int addedKeys = (key.wanted() == null ? 0 : 1) - (key.replaced() == null ? 0 : 1);
-            counts.setAddedKeys(counts.getAddedKeys() + addedKeys);
-            counts.setAddedBytes(counts.getAddedBytes() + key.addedBytes());
-          } else if (KeptState.isUndecided(key.wanted())) {
-            counts.setUndecided(counts.getUndecided() + 1);
-          }
-        });
+    forEachDifference((view, key) -> {
+      count(key.effect(), counts);
+      if (key.effect() != RevertEffect.SKIP) {
+        int addedKeys = (key.wanted() == null ? 0 : 1) - (key.replaced() == null ? 0 : 1);
+        counts.setAddedKeys(counts.getAddedKeys() + addedKeys);
+        counts.setAddedBytes(counts.getAddedBytes() + key.addedBytes());
+      } else if (KeptState.isUndecided(key.wanted())) {
+        counts.setUndecided(counts.getUndecided() + 1);
+      }
+    });
     if (counts.getUndecided() > 0 && !scope.getSkipUndecided()) {
       // Staff can read the job, so it names no keys.
       throw ErrorCode.REVISION_COMPACTED.error(
@@ -163,13 +162,12 @@ public final class GroupRevert {
     forEachDifference((view, key) -> write(key));
     batch.flush();
     RevertCounts.Builder counts = RevertCounts.newBuilder();
-    forEachDifference(
-        (view, key) ->
-            count(
-                key.effect() != RevertEffect.SKIP && isReverted(view, key)
-                    ? key.effect()
-                    : RevertEffect.SKIP,
-                counts));
+    forEachDifference((view, key) ->
+        count(
+            key.effect() != RevertEffect.SKIP && isReverted(view, key)
+                ? key.effect()
+                : RevertEffect.SKIP,
+            counts));
     return counts;
   }
 

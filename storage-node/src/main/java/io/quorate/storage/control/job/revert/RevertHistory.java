@@ -49,16 +49,15 @@ public record RevertHistory(StateView view, HeldRevision held) {
 
   /** Serves another group's read, at the leader. */
   public static CompletionStage<RevertRows> serve(Group group, RevertRead read) {
-    return group.readState(
-        view -> {
-          RevertHistory history = of(group, view, read.getJobId());
-          return switch (read.getReadCase()) {
-            case RANGE -> history.page(read);
-            case SUPERSEDED -> history.superseded(read);
-            case READ_NOT_SET ->
-                throw QuorateException.invalid("unknown read of a revert; upgrade this node");
-          };
-        });
+    return group.readState(view -> {
+      RevertHistory history = of(group, view, read.getJobId());
+      return switch (read.getReadCase()) {
+        case RANGE -> history.page(read);
+        case SUPERSEDED -> history.superseded(read);
+        case READ_NOT_SET ->
+            throw QuorateException.invalid("unknown read of a revert; upgrade this node");
+      };
+    });
   }
 
   private RevertRows page(RevertRead read) {

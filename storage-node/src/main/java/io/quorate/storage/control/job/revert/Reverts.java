@@ -204,9 +204,8 @@ public final class Reverts implements JobKind {
         && Math.abs(context.nowMs() - job.getStartedAtMs()) < MAX_YIELD_MS
         && context
             .handoversBefore(Claim.keys(Use.YIELDING_REVERT, job.getRevert().getScope()))
-            .map(
-                tenantId ->
-                    Claims.of(context.view()).blockers(Claim.tenant(Use.HANDOVER, tenantId)))
+            .map(tenantId ->
+                Claims.of(context.view()).blockers(Claim.tenant(Use.HANDOVER, tenantId)))
             .anyMatch(blockers -> blockers.stream().allMatch(JobRecord::hasRevert));
   }
 

@@ -75,12 +75,11 @@ final class NodeRetirement {
     }
     Optional<String> failure =
         event.hasUndrained() ? Optional.of(event.getUndrained()) : remove(node, job, catalog);
-    failure.ifPresent(
-        reason ->
-            job.setWarning(
-                (job.getWarning().isEmpty() ? "" : job.getWarning() + "\n")
-                    + "%s still has replicas, which count as failed: %s. Join a machine with a token of quorate machine token --replace %1$s, or add one and run quorate cluster decommission %1$s"
-                        .formatted(node, reason)));
+    failure.ifPresent(reason ->
+        job.setWarning(
+            (job.getWarning().isEmpty() ? "" : job.getWarning() + "\n")
+                + "%s still has replicas, which count as failed: %s. Join a machine with a token of quorate machine token --replace %1$s, or add one and run quorate cluster decommission %1$s"
+                    .formatted(node, reason)));
     job.getSecretsBuilder()
         .clearDraining()
         .clearRetiring()

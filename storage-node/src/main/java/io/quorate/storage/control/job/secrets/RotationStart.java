@@ -85,12 +85,11 @@ final class RotationStart {
         catalog
             .get(CatalogKeys.machine(plan.getMachine()), MachineRecord.parser())
             .filter(machine -> !machine.getNodeAddress().isEmpty())
-            .filter(
-                machine ->
-                    MachineSignatures.isValid(
-                        SecretsStages.statement(request.getPlan()),
-                        request.getSignature(),
-                        MachineSignatures.publicKey(machine.getPublicKey())))
+            .filter(machine ->
+                MachineSignatures.isValid(
+                    SecretsStages.statement(request.getPlan()),
+                    request.getSignature(),
+                    MachineSignatures.publicKey(machine.getPublicKey())))
             .isPresent();
     if (!isSigned || !plan.getClusterId().equals(catalog.cluster().getClusterId())) {
       throw conflict(
@@ -116,13 +115,12 @@ final class RotationStart {
   private static void requireRecipients(RotationPlan plan, CatalogTransaction catalog) {
     Set<RotationPlan.Recipient> remaining =
         catalog.listWritten(CatalogKeys.MACHINES, MachineRecord.parser()).stream()
-            .map(
-                machine ->
-                    RotationPlan.Recipient.newBuilder()
-                        .setName(machine.getName())
-                        .setPublicKey(machine.getPublicKey())
-                        .setHasNode(!machine.getNodeAddress().isEmpty())
-                        .build())
+            .map(machine ->
+                RotationPlan.Recipient.newBuilder()
+                    .setName(machine.getName())
+                    .setPublicKey(machine.getPublicKey())
+                    .setHasNode(!machine.getNodeAddress().isEmpty())
+                    .build())
             .collect(Collectors.toSet());
     Set<RotationPlan.Recipient> planned =
         plan.getRecipientsList().stream()
@@ -139,18 +137,17 @@ final class RotationStart {
       SecretsRecord before, long jobId, CatalogTransaction catalog) {
     return catalog
         .get(CatalogKeys.runningJob(before.getJobId()), JobRecord.parser())
-        .map(
-            running -> {
-              var unused =
-                  Jobs.save(
-                      running.toBuilder()
-                          .clearSecrets()
-                          .setResult("cancelled")
-                          .setCancelledAtMs(catalog.nowMs())
-                          .setWarning("job " + jobId + " has taken its place"),
-                      catalog);
-              return List.copyOf(running.getSecrets().getRetiringList());
-            })
+        .map(running -> {
+          var unused =
+              Jobs.save(
+                  running.toBuilder()
+                      .clearSecrets()
+                      .setResult("cancelled")
+                      .setCancelledAtMs(catalog.nowMs())
+                      .setWarning("job " + jobId + " has taken its place"),
+                  catalog);
+          return List.copyOf(running.getSecrets().getRetiringList());
+        })
         .orElse(List.of());
   }
 

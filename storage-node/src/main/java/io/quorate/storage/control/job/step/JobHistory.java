@@ -40,9 +40,8 @@ public final class JobHistory {
     String groupId = group.groupId();
     Map<Holder, Long> local = new HashMap<>();
     for (JobRecord job : view.getJobsList()) {
-      kinds.forEach(
-          kind ->
-              kind.local(job, group).ifPresent(revision -> local.put(kind.holder(job), revision)));
+      kinds.forEach(kind ->
+          kind.local(job, group).ifPresent(revision -> local.put(kind.holder(job), revision)));
     }
     group.historyHolds().keepForJobs(local);
     if (group.isMeta() || !group.replica().isLeader() || !FormatLevel.UNDO.isActiveIn(view)) {
@@ -58,13 +57,12 @@ public final class JobHistory {
     if (!changes.isEmpty() && proposing.add(groupId)) {
       group
           .propose(new Command.CatalogUpdate(List.of(), changes))
-          .whenComplete(
-              (result, error) -> {
-                proposing.remove(groupId);
-                if (error != null) {
-                  LOG.debug("history holds not written, retrying group={}", groupId, error);
-                }
-              });
+          .whenComplete((result, error) -> {
+            proposing.remove(groupId);
+            if (error != null) {
+              LOG.debug("history holds not written, retrying group={}", groupId, error);
+            }
+          });
     }
   }
 
@@ -80,12 +78,11 @@ public final class JobHistory {
         }
       }
     }
-    unneeded.forEach(
-        (jobId, held) -> {
-          if (view.getRevision() > held.catalogRevision()) {
-            changes.add(StoredHolds.release(jobId));
-          }
-        });
+    unneeded.forEach((jobId, held) -> {
+      if (view.getRevision() > held.catalogRevision()) {
+        changes.add(StoredHolds.release(jobId));
+      }
+    });
     return changes;
   }
 }

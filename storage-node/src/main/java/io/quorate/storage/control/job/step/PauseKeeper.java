@@ -93,17 +93,16 @@ public final class PauseKeeper {
   private void end(JobPause pause, Supplier<CompletionStage<?>> work) {
     if (!threads.isShutdown() && ending.add(pause)) {
       work.get()
-          .whenComplete(
-              (result, error) -> {
-                ending.remove(pause);
-                if (error != null) {
-                  LOG.warn(
-                      "pause not ended, retrying group={} job={} error={}",
-                      pause.group().groupId(),
-                      pause.jobId(),
-                      error.toString());
-                }
-              });
+          .whenComplete((result, error) -> {
+            ending.remove(pause);
+            if (error != null) {
+              LOG.warn(
+                  "pause not ended, retrying group={} job={} error={}",
+                  pause.group().groupId(),
+                  pause.jobId(),
+                  error.toString());
+            }
+          });
     }
   }
 
@@ -115,23 +114,22 @@ public final class PauseKeeper {
         .ownership()
         .pauses()
         .filter(pause -> pause.isActive() && nowMs - pause.stampMs() > LONG_PAUSE_MS)
-        .map(
-            pause ->
-                Findings.warning(
-                    "tenant_paused",
-                    "Tenant %s has been paused for %s seconds, while %s."
-                        .formatted(
-                            TenantDirectory.of(view)
-                                .find(pause.tenantId())
-                                .map(TenantRecord::getName)
-                                .orElse(Integer.toString(pause.tenantId())),
-                            TimeUnit.MILLISECONDS.toSeconds(nowMs - pause.stampMs()),
-                            (pause.phase() == TenantPause.Phase.WRITING
-                                    ? "job %s restores its keys"
-                                    : "the writes of job %s are undone")
-                                .formatted(pause.jobId())),
-                    "Check the quorum of meta, and the disks of group %s. A job that still writes can get a higher priority, or be cancelled."
-                        .formatted(group.groupId())));
+        .map(pause ->
+            Findings.warning(
+                "tenant_paused",
+                "Tenant %s has been paused for %s seconds, while %s."
+                    .formatted(
+                        TenantDirectory.of(view)
+                            .find(pause.tenantId())
+                            .map(TenantRecord::getName)
+                            .orElse(Integer.toString(pause.tenantId())),
+                        TimeUnit.MILLISECONDS.toSeconds(nowMs - pause.stampMs()),
+                        (pause.phase() == TenantPause.Phase.WRITING
+                                ? "job %s restores its keys"
+                                : "the writes of job %s are undone")
+                            .formatted(pause.jobId())),
+                "Check the quorum of meta, and the disks of group %s. A job that still writes can get a higher priority, or be cancelled."
+                    .formatted(group.groupId())));
   }
 
   /** Accepts no more rollbacks; running ones cancel themselves when the node stops. */

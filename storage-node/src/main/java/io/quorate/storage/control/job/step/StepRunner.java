@@ -171,21 +171,19 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
             .ifPresent(phase -> wanted.put(new Key(job.getJobId(), groupId, phase), job));
       }
     }
-    steps.forEach(
-        (key, step) -> {
-          if (key.groupId().equals(groupId) && !wanted.containsKey(key)) {
-            step.cancelled = true;
-            steps.remove(key);
-          }
-        });
+    steps.forEach((key, step) -> {
+      if (key.groupId().equals(groupId) && !wanted.containsKey(key)) {
+        step.cancelled = true;
+        steps.remove(key);
+      }
+    });
     long allWork = steps().mapToLong(step -> step.work.get()).sum();
-    wanted.forEach(
-        (key, job) -> {
-          S step = steps.computeIfAbsent(key, first -> begin(group, job, view));
-          step.job = job;
-          step.view = view;
-          tick(key, step, allWork);
-        });
+    wanted.forEach((key, job) -> {
+      S step = steps.computeIfAbsent(key, first -> begin(group, job, view));
+      step.job = job;
+      step.view = view;
+      tick(key, step, allWork);
+    });
   }
 
   private void tick(Key key, S step, long allWork) {

@@ -106,13 +106,12 @@ public record LeaseHandover(MvccStore store, KeyWriter writer, LeaseTable leases
     if (hasOtherShards) {
       merged.keySet().removeIf(id -> !LeaseIds.isOfShard(id) && !own.containsKey(id));
     }
-    own.forEach(
-        (id, lease) -> {
-          if (LeaseIds.isOfShard(id) || merged.containsKey(id)) {
-            merged.merge(
-                id, lease, BinaryOperator.maxBy(Comparator.comparingLong(LeaseRow::expiresAtMs)));
-          }
-        });
+    own.forEach((id, lease) -> {
+      if (LeaseIds.isOfShard(id) || merged.containsKey(id)) {
+        merged.merge(
+            id, lease, BinaryOperator.maxBy(Comparator.comparingLong(LeaseRow::expiresAtMs)));
+      }
+    });
     forEachLeaseWithKeys(
         tenantId,
         id -> merged.putIfAbsent(id, new LeaseRow(tenantId, id, Limits.MIN_TTL_MS, 0, true)));
@@ -133,11 +132,10 @@ public record LeaseHandover(MvccStore store, KeyWriter writer, LeaseTable leases
   /** Stores a tenant's leases, and lets them expire again. */
   void resume(
       int tenantId, SortedMap<Long, LeaseRow> wanted, long pauseMs, long stampMs, long revision) {
-    wanted.replaceAll(
-        (id, lease) ->
-            lease.isDraining() || lease.expiresAtMs() > stampMs + DUE_SOON_MS
-                ? lease
-                : lease.until(lease.expiresAtMs() + pauseMs));
+    wanted.replaceAll((id, lease) ->
+        lease.isDraining() || lease.expiresAtMs() > stampMs + DUE_SOON_MS
+            ? lease
+            : lease.until(lease.expiresAtMs() + pauseMs));
     leases.resume(tenantId, wanted, revision);
   }
 }

@@ -158,13 +158,12 @@ public final class MoveRun {
     requests.addImported(
         tenantId,
         page.getRequestsList().stream()
-            .map(
-                request ->
-                    new RequestRow.AppliedRequest(
-                        new RequestId(request.getIdHigh(), request.getIdLow()),
-                        request.getFingerprint(),
-                        request.getOutcome().toByteArray(),
-                        request.getRemainingMs() == 0 ? 0 : stampMs + request.getRemainingMs()))
+            .map(request ->
+                new RequestRow.AppliedRequest(
+                    new RequestId(request.getIdHigh(), request.getIdLow()),
+                    request.getFingerprint(),
+                    request.getOutcome().toByteArray(),
+                    request.getRemainingMs() == 0 ? 0 : stampMs + request.getRemainingMs()))
             .toList(),
         stampMs);
     leases.stage(tenantId, page.getLeasesList(), stampMs, revision);

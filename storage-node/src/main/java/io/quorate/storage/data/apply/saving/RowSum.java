@@ -20,12 +20,11 @@ final class RowSum {
    */
   static void verify(PinnedView view, KeySink sink) {
     RowSum sum = new RowSum();
-    view.forEach(
-        (key, versions) -> {
-          sum.add(key, versions.get(0));
-          sum.isComplete = sink.accept(key, versions);
-          return sum.isComplete;
-        });
+    view.forEach((key, versions) -> {
+      sum.add(key, versions.get(0));
+      sum.isComplete = sink.accept(key, versions);
+      return sum.isComplete;
+    });
     if (sum.isComplete && sum.checksum != view.position().checksum()) {
       throw new StoreFailedException(
           "the store is damaged",

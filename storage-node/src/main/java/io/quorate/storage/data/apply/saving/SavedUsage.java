@@ -22,9 +22,8 @@ public final class SavedUsage {
 
   public static byte[] bytes(SortedMap<Integer, Usage> usages) {
     ByteWriter out = new ByteWriter(16 + 16 * usages.size()).varint(usages.size());
-    usages.forEach(
-        (tenantId, usage) ->
-            out.i32(tenantId).varint(usage.keys()).varint(usage.bytes()).varint(usage.keptBytes()));
+    usages.forEach((tenantId, usage) ->
+        out.i32(tenantId).varint(usage.keys()).varint(usage.bytes()).varint(usage.keptBytes()));
     return out.toByteArray();
   }
 

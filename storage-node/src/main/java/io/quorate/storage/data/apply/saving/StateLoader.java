@@ -38,19 +38,16 @@ public final class StateLoader {
    * ahead of its log: after a lost quorum, it would skip new entries at those indexes.
    */
   public void recover(StateMachine.LogEntries log) {
-    saver.exclusively(
-        () -> {
-          compareWith(log);
-          long appliedIndex = owner.handle().store().position().appliedIndex();
-          if (appliedIndex > 0) {
-            saver.increments().truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
-          } else {
-            saver
-                .increments()
-                .truncateTo(saved -> log.has(saved.appliedIndex(), saved.appliedTerm()));
-            loadIncrements();
-          }
-        });
+    saver.exclusively(() -> {
+      compareWith(log);
+      long appliedIndex = owner.handle().store().position().appliedIndex();
+      if (appliedIndex > 0) {
+        saver.increments().truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
+      } else {
+        saver.increments().truncateTo(saved -> log.has(saved.appliedIndex(), saved.appliedTerm()));
+        loadIncrements();
+      }
+    });
   }
 
   /** A log can have lost its end, or have been restored without the store. */
@@ -84,19 +81,18 @@ public final class StateLoader {
     long snapshotIndex = position.appliedIndex();
     boolean isForeign = mustMatchSnapshot && !position.equals(owner.handle().store().position());
     mustMatchSnapshot = false;
-    saver.exclusively(
-        () -> {
-          if (snapshotIndex > appliedIndex || isForeign) {
-            try (SnapshotFiles.Contents contents = files.open(directory)) {
-              owner.replaceBy(opener.load(contents));
-            }
-            saver.snapshotLoaded();
-          }
-          if (snapshotIndex > saver.increments().position().appliedIndex()) {
-            adopt(directory);
-          }
-          saver.erasure().loaded(directory, owner.handle().store());
-        });
+    saver.exclusively(() -> {
+      if (snapshotIndex > appliedIndex || isForeign) {
+        try (SnapshotFiles.Contents contents = files.open(directory)) {
+          owner.replaceBy(opener.load(contents));
+        }
+        saver.snapshotLoaded();
+      }
+      if (snapshotIndex > saver.increments().position().appliedIndex()) {
+        adopt(directory);
+      }
+      saver.erasure().loaded(directory, owner.handle().store());
+    });
   }
 
   /** The replica can serve without increments, so a full disk must not keep it from starting. */

@@ -207,13 +207,12 @@ public final class StateSaver {
             && increments.position().appliedIndex() <= position.appliedIndex()
             && increments.suitsSnapshot(store.sizeBytes())
             && !erasure.isFullSnapshotDue(position.appliedIndex(), store.sizeBytes(), directory)
-            && tryIncrements(
-                () -> {
-                  if (increments.isAtLimit()) {
-                    mergeIncrements();
-                  }
-                  append(store, position);
-                });
+            && tryIncrements(() -> {
+              if (increments.isAtLimit()) {
+                mergeIncrements();
+              }
+              append(store, position);
+            });
     if (isIncremental) {
       writeIncremental(directory);
     } else {
@@ -316,11 +315,10 @@ public final class StateSaver {
   }
 
   private void mergeIncrements() {
-    increments.merge(
-        () -> {
-          SpaceCheck.require(isDiskExhausted);
-          return isCancelled();
-        });
+    increments.merge(() -> {
+      SpaceCheck.require(isDiskExhausted);
+      return isCancelled();
+    });
   }
 
   private void mergeIfDue() {

@@ -50,14 +50,13 @@ public record StoreUpkeep(
    * @throws CancellationException if the store is closed or replaced meanwhile
    */
   public void scrubStore(IntConsumer pace) {
-    useStore(
-        handle ->
-            StoreScrub.run(
-                handle,
-                bytes -> {
-                  owner.requireInUse(handle);
-                  pace.accept(bytes);
-                }));
+    useStore(handle ->
+        StoreScrub.run(
+            handle,
+            bytes -> {
+              owner.requireInUse(handle);
+              pace.accept(bytes);
+            }));
   }
 
   private void useStore(Consumer<StoreHandle> use) {

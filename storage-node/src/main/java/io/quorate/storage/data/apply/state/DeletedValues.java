@@ -173,14 +173,13 @@ public final class DeletedValues {
 
       @Override
       public void forEach(KeySink sink) {
-        view.forEach(
-            (key, versions) -> {
-              // Only the newest version can have been deleted after the view was pinned.
-              if (affects(position().revision()) && isPlaceholder(versions.get(0))) {
-                throw new CancellationException("the history was discarded for lack of disk space");
-              }
-              return sink.accept(key, versions);
-            });
+        view.forEach((key, versions) -> {
+          // Only the newest version can have been deleted after the view was pinned.
+          if (affects(position().revision()) && isPlaceholder(versions.get(0))) {
+            throw new CancellationException("the history was discarded for lack of disk space");
+          }
+          return sink.accept(key, versions);
+        });
       }
 
       @Override

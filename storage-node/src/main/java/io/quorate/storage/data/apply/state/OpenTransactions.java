@@ -174,10 +174,9 @@ public final class OpenTransactions {
     }
     Set<Integer> tenants = committingTenants();
     tenants.addAll(before.committingTenants());
-    tenants.removeIf(
-        tenantId ->
-            records.get(tenantId) == before.records.get(tenantId)
-                && stages.get(tenantId) == before.stages.get(tenantId));
+    tenants.removeIf(tenantId ->
+        records.get(tenantId) == before.records.get(tenantId)
+            && stages.get(tenantId) == before.stages.get(tenantId));
     return tenants;
   }
 
@@ -204,11 +203,10 @@ public final class OpenTransactions {
     Map<Integer, TxnRecord> oldest = new TreeMap<>();
     for (int candidate : tenantId == 0 ? committingTenants() : Set.of(tenantId)) {
       committing(candidate)
-          .filter(
-              record ->
-                  record.getParticipantsList().stream()
-                      .map(TxnParticipant::getGroupId)
-                      .allMatch(groups::contains))
+          .filter(record ->
+              record.getParticipantsList().stream()
+                  .map(TxnParticipant::getGroupId)
+                  .allMatch(groups::contains))
           .findFirst()
           .ifPresent(record -> oldest.put(candidate, record));
     }

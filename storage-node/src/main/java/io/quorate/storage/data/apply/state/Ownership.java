@@ -133,9 +133,8 @@ public final class Ownership {
   public boolean lacks(ShardRangeRecord route) {
     MoveState move = move(route.getTenantId());
     return IntStream.rangeClosed(route.getFirstShard(), route.getLastShard())
-        .anyMatch(
-            shard ->
-                since(route.getTenantId(), shard) == 0 && !(move.isPaused() && move.hides(shard)));
+        .anyMatch(shard ->
+            since(route.getTenantId(), shard) == 0 && !(move.isPaused() && move.hides(shard)));
   }
 
   /** The epoch of the last move that has brought or taken shards of the tenant; 0 if none has. */
@@ -177,25 +176,24 @@ public final class Ownership {
   public ShardInventory inventory() {
     ShardInventory.Builder inventory = ShardInventory.newBuilder();
     new TreeMap<>(epochs)
-        .forEach(
-            (tenantId, shards) -> {
-              int first = 0;
-              for (int end = 1; end <= shards.length; end++) {
-                if (end == shards.length || shards[end] != shards[first]) {
-                  if (shards[first] != 0) {
-                    inventory
-                        .addOwnedBuilder()
-                        .setTenantId(tenantId)
-                        .setFirstShard(first)
-                        .setLastShard(end - 1)
-                        .setEpoch(Math.abs(shards[first]))
-                        .setReleased(shards[first] < 0)
-                        .setAdoptedRevision(adoptedAt(tenantId, first));
-                  }
-                  first = end;
-                }
+        .forEach((tenantId, shards) -> {
+          int first = 0;
+          for (int end = 1; end <= shards.length; end++) {
+            if (end == shards.length || shards[end] != shards[first]) {
+              if (shards[first] != 0) {
+                inventory
+                    .addOwnedBuilder()
+                    .setTenantId(tenantId)
+                    .setFirstShard(first)
+                    .setLastShard(end - 1)
+                    .setEpoch(Math.abs(shards[first]))
+                    .setReleased(shards[first] < 0)
+                    .setAdoptedRevision(adoptedAt(tenantId, first));
               }
-            });
+              first = end;
+            }
+          }
+        });
     unfinishedMoves().forEach(move -> inventory.addMoves(move.status()));
     return inventory.build();
   }

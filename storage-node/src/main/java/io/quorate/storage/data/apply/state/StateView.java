@@ -103,9 +103,8 @@ public record StateView(
     return purges == null
         ? rows
         : rows.stream()
-            .map(
-                row ->
-                    new KeyVersion(row.key(), purges.version(row.key(), row.version(), revision)))
+            .map(row ->
+                new KeyVersion(row.key(), purges.version(row.key(), row.version(), revision)))
             .toList();
   }
 

@@ -89,10 +89,8 @@ public record StoredHolds(Map<Long, HeldRevision> byJob) {
   /** These holds, and those that follow from the group's records of moves and pauses. */
   public List<HistoryHold> with(Ownership ownership) {
     List<HistoryHold> holds = new ArrayList<>();
-    byJob.forEach(
-        (jobId, held) ->
-            holds.add(
-                new HistoryHold(new Holder(Kind.ROLLBACK, jobId), held.revision(), held::reads)));
+    byJob.forEach((jobId, held) ->
+        holds.add(new HistoryHold(new Holder(Kind.ROLLBACK, jobId), held.revision(), held::reads)));
     ownership.unfinishedMoves().forEach(move -> move.hold().ifPresent(holds::add));
     ownership.pauses().filter(TenantPause::isActive).map(TenantPause::hold).forEach(holds::add);
     return holds;

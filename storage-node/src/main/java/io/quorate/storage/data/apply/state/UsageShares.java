@@ -34,12 +34,11 @@ public record UsageShares(SortedMap<Integer, Usage> usages, Map<Integer, Long> h
 
   private static <V> void addDifferent(
       Map<Integer, V> one, Map<Integer, V> other, Set<Integer> into) {
-    one.forEach(
-        (tenantId, value) -> {
-          if (!value.equals(other.get(tenantId))) {
-            into.add(tenantId);
-          }
-        });
+    one.forEach((tenantId, value) -> {
+      if (!value.equals(other.get(tenantId))) {
+        into.add(tenantId);
+      }
+    });
     other.keySet().stream().filter(tenantId -> !one.containsKey(tenantId)).forEach(into::add);
   }
 }

@@ -212,14 +212,13 @@ final class TxnOverlay {
   }
 
   void write(long revision) {
-    changes.forEach(
-        (storeKey, after) -> {
-          Version before = writer.present(storeKey);
-          if (after.isPresent()) {
-            writer.write(storeKey, before, after.get());
-          } else if (before != null) {
-            writer.delete(storeKey, before, revision);
-          }
-        });
+    changes.forEach((storeKey, after) -> {
+      Version before = writer.present(storeKey);
+      if (after.isPresent()) {
+        writer.write(storeKey, before, after.get());
+      } else if (before != null) {
+        writer.delete(storeKey, before, revision);
+      }
+    });
   }
 }

@@ -120,15 +120,14 @@ public final class ErasureRounds {
         StoreKeys.OWNERSHIP,
         row ->
             StoreKeys.removedTenantOf(row.key())
-                .ifPresent(
-                    tenantId -> {
-                      // Removed tenants can be very many. One stands for all whose history is gone.
-                      long removedAt = row.version().modRevision();
-                      if (removedAt > compactRevision
-                          || found.values().stream().allMatch(upTo -> upTo == 0)) {
-                        found.put(tenantId, removedAt);
-                      }
-                    }));
+                .ifPresent(tenantId -> {
+                  // Removed tenants can be very many. One stands for all whose history is gone.
+                  long removedAt = row.version().modRevision();
+                  if (removedAt > compactRevision
+                      || found.values().stream().allMatch(upTo -> upTo == 0)) {
+                    found.put(tenantId, removedAt);
+                  }
+                }));
     // The catalog keeps no lasting trace of a purged tenant.
     byte[] catalog = StoreKeys.ownKey(CatalogKeys.bytes(CatalogKeys.VIEW_START));
     if (!store.latestKeys(catalog, KeyPrefix.end(catalog), 1).isEmpty()) {

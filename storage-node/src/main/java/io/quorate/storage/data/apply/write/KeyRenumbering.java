@@ -28,27 +28,25 @@ public record KeyRenumbering(MvccStore store, KeyWriter writer) {
   public long apply(RaiseRevision raise) {
     long[] leased = createRevisionsOfLeasedKeys();
     long revision = raise.floor() + leased.length;
-    forEachKey(
-        row -> {
-          Version old = row.version();
-          if (old.leaseId() != 0) {
-            int rank = Arrays.binarySearch(leased, old.createRevision());
-            rewrite(row, revision, raise.floor() + 1 + rank);
-          } else if (old.modRevision() > raise.certainUpTo()) {
-            rewrite(row, revision, old.createRevision());
-          }
-        });
+    forEachKey(row -> {
+      Version old = row.version();
+      if (old.leaseId() != 0) {
+        int rank = Arrays.binarySearch(leased, old.createRevision());
+        rewrite(row, revision, raise.floor() + 1 + rank);
+      } else if (old.modRevision() > raise.certainUpTo()) {
+        rewrite(row, revision, old.createRevision());
+      }
+    });
     return revision;
   }
 
   private long[] createRevisionsOfLeasedKeys() {
     LongStream.Builder revisions = LongStream.builder();
-    forEachKey(
-        row -> {
-          if (row.version().leaseId() != 0) {
-            revisions.add(row.version().createRevision());
-          }
-        });
+    forEachKey(row -> {
+      if (row.version().leaseId() != 0) {
+        revisions.add(row.version().createRevision());
+      }
+    });
     return revisions.build().sorted().distinct().toArray();
   }
 

@@ -104,11 +104,10 @@ public record PurgeTable(MvccStore store, KeyWriter writer) {
 
   private void add(PurgeRow row) {
     state()
-        .ifPresent(
-            state -> {
-              put(row, row.revision());
-              put(state.dueBy(row.dueAt()), row.revision());
-            });
+        .ifPresent(state -> {
+          put(row, row.revision());
+          put(state.dueBy(row.dueAt()), row.revision());
+        });
   }
 
   Optional<ErasureState> state() {

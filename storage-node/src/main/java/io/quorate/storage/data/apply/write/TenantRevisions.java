@@ -87,18 +87,17 @@ public final class TenantRevisions {
     if (changed.isEmpty()) {
       return;
     }
-    changed.forEach(
-        (tenantId, change) -> {
-          TenantRevision before = of(tenantId);
-          if (change.keys != null) {
-            change.keys.sort(Arrays::compareUnsigned);
-          }
-          write(
-              writer,
-              tenantId,
-              new TenantRevision(revision, before.compactRevision(), before.emptyAt(), change.keys),
-              revision);
-        });
+    changed.forEach((tenantId, change) -> {
+      TenantRevision before = of(tenantId);
+      if (change.keys != null) {
+        change.keys.sort(Arrays::compareUnsigned);
+      }
+      write(
+          writer,
+          tenantId,
+          new TenantRevision(revision, before.compactRevision(), before.emptyAt(), change.keys),
+          revision);
+    });
     changed.clear();
   }
 
@@ -109,16 +108,11 @@ public final class TenantRevisions {
   public void raised(KeyWriter writer, long revision) {
     changed.clear();
     new TreeMap<>(records)
-        .forEach(
-            (tenantId, before) -> {
-              if (before.isTracked()) {
-                write(
-                    writer,
-                    tenantId,
-                    new TenantRevision(revision, revision, 0, List.of()),
-                    revision);
-              }
-            });
+        .forEach((tenantId, before) -> {
+          if (before.isTracked()) {
+            write(writer, tenantId, new TenantRevision(revision, revision, 0, List.of()), revision);
+          }
+        });
   }
 
   /** Gives a tracked tenant a new revision, at which no key has changed. */

@@ -151,11 +151,10 @@ final class MapDbStore implements MvccStore {
   }
 
   private List<KeyVersion> latest(byte[] start, byte[] end, int limit, CurrentTree.Values values) {
-    return read(
-        tree ->
-            limit > 0 && RevisionReader.isBefore(start, end)
-                ? tree.ascending(start, end, limit, Long.MAX_VALUE, values).rows()
-                : List.of());
+    return read(tree ->
+        limit > 0 && RevisionReader.isBefore(start, end)
+            ? tree.ascending(start, end, limit, Long.MAX_VALUE, values).rows()
+            : List.of());
   }
 
   @Override
@@ -163,28 +162,26 @@ final class MapDbStore implements MvccStore {
     if (previous == null && next.isDeleted()) {
       return;
     }
-    guard.mutate(
-        () -> {
-          archive(key, previous, next);
-          // A transaction that deletes a key and creates it again writes only the new version.
-          boolean isCreatedAgain =
-              previous != null && next.createRevision() > previous.createRevision();
-          if (next.isDeleted() || isCreatedAgain) {
-            reader.deleting(next.modRevision());
-          }
-          current.put(key, previous, next);
-          nextCompact = nextCompact.after(key, next);
-        });
+    guard.mutate(() -> {
+      archive(key, previous, next);
+      // A transaction that deletes a key and creates it again writes only the new version.
+      boolean isCreatedAgain =
+          previous != null && next.createRevision() > previous.createRevision();
+      if (next.isDeleted() || isCreatedAgain) {
+        reader.deleting(next.modRevision());
+      }
+      current.put(key, previous, next);
+      nextCompact = nextCompact.after(key, next);
+    });
   }
 
   @Override
   public void putSorted(List<byte[]> keys, NextVersion versions) {
-    guard.mutate(
-        () -> {
-          CreationRun created = new CreationRun(history);
-          current.putSorted(keys, archiving(versions, created));
-          created.end();
-        });
+    guard.mutate(() -> {
+      CreationRun created = new CreationRun(history);
+      current.putSorted(keys, archiving(versions, created));
+      created.end();
+    });
   }
 
   private CurrentTree.SortedWrites archiving(NextVersion versions, CreationRun created) {
@@ -222,20 +219,19 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public void publish(Position next) {
-    guard.mutate(
-        () -> {
-          nextCompact = nextCompact.withGroup(next.compactRevision());
-          if (nextCompact.equals(compact)) {
-            position = next;
-          } else {
-            synchronized (pins) {
-              position = next;
-              compact = nextCompact;
-              isRetentionStale = true;
-            }
-          }
-          dropUnneededHistory();
-        });
+    guard.mutate(() -> {
+      nextCompact = nextCompact.withGroup(next.compactRevision());
+      if (nextCompact.equals(compact)) {
+        position = next;
+      } else {
+        synchronized (pins) {
+          position = next;
+          compact = nextCompact;
+          isRetentionStale = true;
+        }
+      }
+      dropUnneededHistory();
+    });
   }
 
   private void dropUnneededHistory() throws IOException {
@@ -434,12 +430,11 @@ final class MapDbStore implements MvccStore {
       return false;
     }
     try {
-      guard.mutate(
-          () -> {
-            isRetentionStale = true;
-            dropUnneededHistory();
-            history.seal();
-          });
+      guard.mutate(() -> {
+        isRetentionStale = true;
+        dropUnneededHistory();
+        history.seal();
+      });
       HistoryRetention retention = history.retention();
       if (retention.ceiling() < revision) {
         return false;

@@ -77,12 +77,11 @@ final class RecordStore {
     index.reserve(ids.length());
     for (Segment.Listing listing : listed) {
       Segment segment = segments.open(listing);
-      segment.forEach(
-          (id, offset, size) -> {
-            if (index.isInUse(id)) {
-              index.set(id, RecordIndex.location(segment, offset, size));
-            }
-          });
+      segment.forEach((id, offset, size) -> {
+        if (index.isInUse(id)) {
+          index.set(id, RecordIndex.location(segment, offset, size));
+        }
+      });
     }
     for (int id = ids.nextSetBit(0); id >= 0; id = ids.nextSetBit(id + 1)) {
       long location = index.get(id);

@@ -45,11 +45,10 @@ final class StorePin implements PinnedView {
   @Override
   public void forEach(KeySink sink) {
     try {
-      rows.forEach(
-          (key, versions) -> {
-            requireHeld();
-            return sink.accept(key, versions);
-          });
+      rows.forEach((key, versions) -> {
+        requireHeld();
+        return sink.accept(key, versions);
+      });
     } catch (StoreDamagedException | InternalError e) {
       throw guard.poison(e);
     }

@@ -63,11 +63,10 @@ final class DelayWindow {
   }
 
   Optional<Impairment> impairment(long nowNanos) {
-    return episode.map(
-        known ->
-            new Impairment(
-                resource,
-                known.delayMs,
-                TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - known.beganNanos))));
+    return episode.map(known ->
+        new Impairment(
+            resource,
+            known.delayMs,
+            TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - known.beganNanos))));
   }
 }

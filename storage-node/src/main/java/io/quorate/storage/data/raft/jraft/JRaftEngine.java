@@ -238,26 +238,24 @@ public final class JRaftEngine implements AutoCloseable {
         new ReplicaStateMachine(
             groupId, selfId, machine, logStorage, snapshots, waiters, replay, closed::get);
     // An only voter sends no probe, which would record its term earlier.
-    adapter.addLeaderListener(
-        leader -> {
-          if (leader.equals(selfId)) {
-            var unused = node.led(adapter.leaderTerm());
-          }
-        });
+    adapter.addLeaderListener(leader -> {
+      if (leader.equals(selfId)) {
+        var unused = node.led(adapter.leaderTerm());
+      }
+    });
     logStorage.votes().withdrawIf(node.voting()::withdraws);
     logStorage.serve(
         adapter::snapshotIndex, damage -> scheduler.execute(() -> machine.failed(damage)));
     TransportNodeOptions nodeOptions =
-        new TransportNodeOptions(
-            () ->
-                new TransportRpcClient(
-                    new ReplicaNetwork(network, node, logStorage.votes(), processors.voteThreads()),
-                    processors,
-                    progress,
-                    snapshotStorage.uploads(),
-                    logStorage::hasLearner,
-                    this::copy,
-                    nodeId -> memory.follower(groupId, nodeId)));
+        new TransportNodeOptions(() ->
+            new TransportRpcClient(
+                new ReplicaNetwork(network, node, logStorage.votes(), processors.voteThreads()),
+                processors,
+                progress,
+                snapshotStorage.uploads(),
+                logStorage::hasLearner,
+                this::copy,
+                nodeId -> memory.follower(groupId, nodeId)));
     configure(nodeOptions);
     nodeOptions.setInitialConf(initial);
     nodeOptions.setFsm(adapter);
@@ -383,17 +381,16 @@ public final class JRaftEngine implements AutoCloseable {
 
   /** Throttles what is sent to new replicas; one thread serves all of them. */
   private void copy(String nodeId, Runnable next, int bytes) {
-    copier.execute(
-        () -> {
-          try {
-            if (bytes > 0) {
-              pace.pass(nodeId, bytes);
-            }
-          } catch (CancellationException e) {
-            return; // The node is stopping.
-          }
-          next.run();
-        });
+    copier.execute(() -> {
+      try {
+        if (bytes > 0) {
+          pace.pass(nodeId, bytes);
+        }
+      } catch (CancellationException e) {
+        return; // The node is stopping.
+      }
+      next.run();
+    });
   }
 
   /** Rejects all later attempts to open a replica. */

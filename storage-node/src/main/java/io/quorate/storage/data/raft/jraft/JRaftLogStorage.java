@@ -178,12 +178,10 @@ final class JRaftLogStorage implements LogStorage {
 
   private static boolean isReadByReplicator() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    caller ->
-                        caller.getClassName().equals(Replicator.class.getName())
-                            && caller.getMethodName().equals("prepareEntry")));
+        .walk(frames ->
+            frames.anyMatch(caller ->
+                caller.getClassName().equals(Replicator.class.getName())
+                    && caller.getMethodName().equals("prepareEntry")));
   }
 
   /**

@@ -405,9 +405,8 @@ final class JRaftReplica implements RaftReplica {
     boolean mayResume = snapshots.uploads().wasReadRecently();
     return isLeader()
         && members(node.getNodeState()).stream()
-            .anyMatch(
-                member ->
-                    member.matchIndex() < machine.snapshotIndex() && (member.alive() || mayResume));
+            .anyMatch(member ->
+                member.matchIndex() < machine.snapshotIndex() && (member.alive() || mayResume));
   }
 
   @Override
@@ -442,19 +441,17 @@ final class JRaftReplica implements RaftReplica {
   public CompletionStage<Boolean> changeMembers(Set<String> voters, Set<String> learners) {
     // JRaft's configuration is ahead of the log's while an entry is being written.
     return CompletableFuture.supplyAsync(node::getCurrentConf, scheduler)
-        .thenCompose(
-            now ->
-                new MembershipChange(groupId, node, progress, scheduler).to(now, voters, learners));
+        .thenCompose(now ->
+            new MembershipChange(groupId, node, progress, scheduler).to(now, voters, learners));
   }
 
   @Override
   public void becomeOnlyMember() {
-    scheduler.execute(
-        () -> {
-          if (node.becomeOnlyMember(this::term)) {
-            lacksElectionTimer = false;
-          }
-        });
+    scheduler.execute(() -> {
+      if (node.becomeOnlyMember(this::term)) {
+        lacksElectionTimer = false;
+      }
+    });
   }
 
   /** Starts fast failover if the node whose process is gone was the leader. */
@@ -499,12 +496,11 @@ final class JRaftReplica implements RaftReplica {
     }
     if (!isLogNeededByFollower()) {
       // With or without new entries, JRaft then truncates the log up to the current snapshot.
-      node.snapshot(
-          status -> {
-            if (!status.isOk() && status.getRaftError() != RaftError.EBUSY) {
-              LOG.warn("log not truncated group={} error={}", groupId, status);
-            }
-          });
+      node.snapshot(status -> {
+        if (!status.isOk() && status.getRaftError() != RaftError.EBUSY) {
+          LOG.warn("log not truncated group={} error={}", groupId, status);
+        }
+      });
     }
     return false;
   }
@@ -577,11 +573,10 @@ final class JRaftReplica implements RaftReplica {
     bytesAtSnapshot = appended;
     dueSnapshot =
         snapshot()
-            .exceptionally(
-                e -> {
-                  LOG.warn("group {}: the snapshot that was due failed", groupId, e);
-                  return null;
-                })
+            .exceptionally(e -> {
+              LOG.warn("group {}: the snapshot that was due failed", groupId, e);
+              return null;
+            })
             .toCompletableFuture();
   }
 

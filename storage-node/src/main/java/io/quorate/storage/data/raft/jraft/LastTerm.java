@@ -44,14 +44,12 @@ final class LastTerm {
    * method is recognized by its name, so a test checks that an upgrade has not renamed it.
    */
   static boolean isWantedByCaller() {
-    return STACK.walk(
-        frames ->
-            frames
-                .skip(CALLER_DEPTH)
-                .limit(1)
-                .anyMatch(
-                    caller ->
-                        caller.getClassName().equals(LogManagerImpl.class.getName())
-                            && caller.getMethodName().equals("getTermFromLogStorage")));
+    return STACK.walk(frames ->
+        frames
+            .skip(CALLER_DEPTH)
+            .limit(1)
+            .anyMatch(caller ->
+                caller.getClassName().equals(LogManagerImpl.class.getName())
+                    && caller.getMethodName().equals("getTermFromLogStorage")));
   }
 }

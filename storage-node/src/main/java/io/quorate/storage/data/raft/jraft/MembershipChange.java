@@ -155,14 +155,13 @@ final class MembershipChange {
         return;
       }
     }
-    change.accept(
-        status -> {
-          if (status.isOk()) {
-            result.complete(changes);
-          } else {
-            fail(LeadershipTransfer.code(status), String.valueOf(status.getErrorMsg()));
-          }
-        });
+    change.accept(status -> {
+      if (status.isOk()) {
+        result.complete(changes);
+      } else {
+        fail(LeadershipTransfer.code(status), String.valueOf(status.getErrorMsg()));
+      }
+    });
   }
 
   private void retry(Set<PeerId> added, Consumer<Closure> change, long deadlineNanos) {

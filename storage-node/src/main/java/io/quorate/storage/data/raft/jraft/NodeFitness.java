@@ -92,12 +92,11 @@ final class NodeFitness {
 
   private List<DelayWindow> addLosses(Map<String, Long> lossMs, long nowNanos) {
     links.keySet().retainAll(lossMs.keySet());
-    lossMs.forEach(
-        (peer, delayMs) ->
-            links
-                .computeIfAbsent(
-                    peer, id -> new DelayWindow(Resource.NETWORK, TOLERATED_LOSS_MS, LINK_SAMPLES))
-                .add(delayMs, nowNanos));
+    lossMs.forEach((peer, delayMs) ->
+        links
+            .computeIfAbsent(
+                peer, id -> new DelayWindow(Resource.NETWORK, TOLERATED_LOSS_MS, LINK_SAMPLES))
+            .add(delayMs, nowNanos));
     return worstFirst(List.copyOf(links.values()));
   }
 

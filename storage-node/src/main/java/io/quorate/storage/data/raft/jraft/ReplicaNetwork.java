@@ -60,17 +60,16 @@ record ReplicaNetwork(
     long timeoutMs = node.election().requested(request.getTerm());
     ReplyHandler counted = new VoteReply(node.election(), request.getTerm(), handler);
     try {
-      syncThreads.execute(
-          () -> {
-            try {
-              if (!votes.sync()) {
-                throw new IOException("the vote can't be stored");
-              }
-              network.call(nodeId, RaftMessage.REQUEST_VOTE, request, true, counted, timeoutMs);
-            } catch (IOException e) {
-              counted.failed(e);
-            }
-          });
+      syncThreads.execute(() -> {
+        try {
+          if (!votes.sync()) {
+            throw new IOException("the vote can't be stored");
+          }
+          network.call(nodeId, RaftMessage.REQUEST_VOTE, request, true, counted, timeoutMs);
+        } catch (IOException e) {
+          counted.failed(e);
+        }
+      });
     } catch (RejectedExecutionException e) {
       counted.failed(e);
     }

@@ -23,14 +23,13 @@ final class ReplyOrder {
     }
     elsewhere.incrementAndGet();
     try {
-      thread.execute(
-          () -> {
-            try {
-              reply.run();
-            } finally {
-              elsewhere.decrementAndGet();
-            }
-          });
+      thread.execute(() -> {
+        try {
+          reply.run();
+        } finally {
+          elsewhere.decrementAndGet();
+        }
+      });
     } catch (RejectedExecutionException e) {
       elsewhere.decrementAndGet();
       throw e;

@@ -167,11 +167,10 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
     queuedSnapshots.merge(groupId, 1, Integer::sum);
     try {
       (groupId.equals(CatalogKeys.GROUP) ? metaInstallers : installers)
-          .execute(
-              () -> {
-                dequeueSnapshot(groupId);
-                install.run();
-              });
+          .execute(() -> {
+            dequeueSnapshot(groupId);
+            install.run();
+          });
     } catch (RejectedExecutionException e) {
       dequeueSnapshot(groupId);
       throw e;

@@ -139,15 +139,14 @@ final class ClientStream {
       return;
     }
     writer.close();
-    context.runOnContext(
-        ignored -> {
-          try {
-            request.cancel();
-          } catch (IllegalStateException e) {
-            LOG.debug("stream to node {} was over already", peer, e);
-          }
-          connection.close();
-        });
+    context.runOnContext(ignored -> {
+      try {
+        request.cancel();
+      } catch (IllegalStateException e) {
+        LOG.debug("stream to node {} was over already", peer, e);
+      }
+      connection.close();
+    });
     IOException error = new IOException("the stream to node " + peer + " closed: " + reason);
     for (Long call : pending.keySet()) {
       PendingCall waiting = pending.remove(call);

@@ -131,11 +131,10 @@ final class PeerLink {
 
   /** Closes the current stream; the link then reconnects, to the peer's likeliest address first. */
   void reconnect(String reason) {
-    context.runOnContext(
-        ignored -> {
-          misses = 0;
-          disconnect(reason);
-        });
+    context.runOnContext(ignored -> {
+      misses = 0;
+      disconnect(reason);
+    });
   }
 
   private void disconnect(String reason) {
@@ -152,13 +151,12 @@ final class PeerLink {
   }
 
   void close(String reason) {
-    context.runOnContext(
-        ignored -> {
-          state = State.CLOSED;
-          attempt++;
-          cancelGreeting();
-          disconnect(reason);
-        });
+    context.runOnContext(ignored -> {
+      state = State.CLOSED;
+      attempt++;
+      cancelGreeting();
+      disconnect(reason);
+    });
   }
 
   private void start(boolean evenWhenPausing) {
@@ -235,15 +233,14 @@ final class PeerLink {
   }
 
   private void streamClosed(long mine, String reason) {
-    context.runOnContext(
-        ignored -> {
-          if (mine == attempt && state == State.READY) {
-            stream = null;
-            // pause() and open() each increment the attempt number.
-            probe = attempt + 2;
-            pause(PROBE_PAUSE_MS, reason);
-          }
-        });
+    context.runOnContext(ignored -> {
+      if (mine == attempt && state == State.READY) {
+        stream = null;
+        // pause() and open() each increment the attempt number.
+        probe = attempt + 2;
+        pause(PROBE_PAUSE_MS, reason);
+      }
+    });
   }
 
   private long nextPause() {

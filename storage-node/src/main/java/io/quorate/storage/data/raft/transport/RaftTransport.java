@@ -146,12 +146,11 @@ public final class RaftTransport implements AutoCloseable {
   /** Closes the streams of all nodes but these, and stops reconnecting to them. */
   public void retain(Set<String> nodeIds) {
     String reason = "one of the two nodes is not in the cluster";
-    links.forEach(
-        (nodeId, link) -> {
-          if (!nodeIds.contains(nodeId) && links.remove(nodeId, link)) {
-            link.close(reason);
-          }
-        });
+    links.forEach((nodeId, link) -> {
+      if (!nodeIds.contains(nodeId) && links.remove(nodeId, link)) {
+        link.close(reason);
+      }
+    });
     accepted.values().stream()
         .filter(stream -> !nodeIds.contains(stream.peer()))
         .forEach(stream -> stream.close(reason));

@@ -93,12 +93,11 @@ class RetentionTest {
     long dayMs = 86_400_000;
     List<ScheduledBackup> made =
         Stream.of(100, 99, 98, 97, 90)
-            .map(
-                day ->
-                    ScheduledBackup.newBuilder()
-                        .setBackupId("b" + day)
-                        .setCreatedAtMs(day * dayMs)
-                        .build())
+            .map(day ->
+                ScheduledBackup.newBuilder()
+                    .setBackupId("b" + day)
+                    .setCreatedAtMs(day * dayMs)
+                    .build())
             .toList();
     BackupSchedule rules =
         BackupSchedule.newBuilder().setKeep(1).setKeepWithinMs(2 * dayMs).build();

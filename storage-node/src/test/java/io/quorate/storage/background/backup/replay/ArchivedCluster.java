@@ -75,16 +75,15 @@ public final class ArchivedCluster implements AutoCloseable {
   /** Gives all groups new leaders, which know nothing of the archive and of the last cut. */
   void elect() {
     lastCutUntilMs = 0;
-    groups.forEach(
-        (groupId, group) ->
-            writers.put(
-                groupId,
-                new ArchiveWriter(
-                    new ChangeArchive(store, CLUSTER, groupId),
-                    group,
-                    BackgroundThrottle.unlimited(),
-                    () -> false,
-                    nowMs)));
+    groups.forEach((groupId, group) ->
+        writers.put(
+            groupId,
+            new ArchiveWriter(
+                new ChangeArchive(store, CLUSTER, groupId),
+                group,
+                BackgroundThrottle.unlimited(),
+                () -> false,
+                nowMs)));
   }
 
   Group group(String groupId) {

@@ -106,15 +106,14 @@ class PointInTimeTest {
             .cut();
     List<String> changes = new ArrayList<>();
     for (BackupInfo.Part part : backup.parts()) {
-      store.run(
-          () ->
-              new ArchivedChanges(store, backup, part)
-                  .forEach(
-                      cut.getGroupsOrThrow(part.groupId()),
-                      () -> false,
-                      row ->
-                          changes.add(
-                              new String(row.versions().get(0).value(), StandardCharsets.UTF_8))));
+      store.run(() ->
+          new ArchivedChanges(store, backup, part)
+              .forEach(
+                  cut.getGroupsOrThrow(part.groupId()),
+                  () -> false,
+                  row ->
+                      changes.add(
+                          new String(row.versions().get(0).value(), StandardCharsets.UTF_8))));
     }
     return changes + " at " + (cut.getAtMs() - START);
   }

@@ -231,11 +231,10 @@ class StoreSurveyTest {
           return method.invoke(store.files(), arguments);
         };
     BackupStore failing =
-        store.through(
-            files ->
-                (BackupFiles)
-                    Proxy.newProxyInstance(
-                        getClass().getClassLoader(), new Class<?>[] {BackupFiles.class}, locking));
+        store.through(files ->
+            (BackupFiles)
+                Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {BackupFiles.class}, locking));
 
     assertThatThrownBy(() -> failing.delete(id)).hasMessageContaining("locked");
 

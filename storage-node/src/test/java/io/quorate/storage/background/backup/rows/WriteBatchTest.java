@@ -171,11 +171,10 @@ class WriteBatchTest {
     batch.useBlocks();
     Hold hold = group.holdProposals();
     Thread restore =
-        new Thread(
-            () -> {
-              IntStream.range(0, 5_000).forEach(i -> put(i, 10, Condition.ABSENT));
-              batch.flush();
-            });
+        new Thread(() -> {
+          IntStream.range(0, 5_000).forEach(i -> put(i, 10, Condition.ABSENT));
+          batch.flush();
+        });
     restore.start();
     Await.until(
         () ->

@@ -141,10 +141,8 @@ public abstract class BackupStoreTest {
   void aVerificationEndsWhenItIsCancelled() throws IOException {
     write(ID, "2026-12-31T00:00:00Z");
     AtomicInteger asked = new AtomicInteger();
-    assertThatThrownBy(
-            () ->
-                store.verify(
-                    ID, BackgroundThrottle.unlimited(), () -> asked.incrementAndGet() == 1))
+    assertThatThrownBy(() ->
+            store.verify(ID, BackgroundThrottle.unlimited(), () -> asked.incrementAndGet() == 1))
         .isInstanceOf(CancellationException.class);
     assertThat(asked).hasValue(1);
   }

@@ -67,10 +67,9 @@ class StoreAuthenticationTest {
   void aStoreThatMustNotBeChangedIsNotSearchedForAnInventory() {
     BackupStore store =
         new BackupStore(new DirectoryFiles(directory.resolve("absent")), MasterKeySource.text(KEY));
-    store.guardChanges(
-        name -> {
-          throw ErrorCode.CONFLICT.error("this is a rehearsal");
-        });
+    store.guardChanges(name -> {
+      throw ErrorCode.CONFLICT.error("this is a rehearsal");
+    });
 
     // A search would report the missing directory.
     assertThatThrownBy(() -> new InventoryWriter(store, UPGRADING).take())

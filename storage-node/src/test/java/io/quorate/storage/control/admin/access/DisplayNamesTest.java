@@ -69,9 +69,8 @@ final class DisplayNamesTest {
     List<String> users =
         Stream.iterate(0, i -> i + 1)
             .map(i -> "corp:" + i)
-            .filter(
-                user ->
-                    CatalogKeys.displayNames(2, user).equals(CatalogKeys.displayNames(2, "corp:0")))
+            .filter(user ->
+                CatalogKeys.displayNames(2, user).equals(CatalogKeys.displayNames(2, "corp:0")))
             .limit(DisplayNames.BUCKET_SIZE + 1)
             .toList();
     for (String user : users) {

@@ -66,13 +66,12 @@ class VersionRuleChangesTest {
 
   private List<String> audit() {
     return catalog.audit().stream()
-        .map(
-            line ->
-                line.getAction()
-                    + " "
-                    + line.getDetailsList().stream()
-                        .map(detail -> detail.getName() + "=" + detail.getValue())
-                        .toList())
+        .map(line ->
+            line.getAction()
+                + " "
+                + line.getDetailsList().stream()
+                    .map(detail -> detail.getName() + "=" + detail.getValue())
+                    .toList())
         .toList();
   }
 

@@ -50,23 +50,21 @@ class AutomaticRepairTest {
 
   private void reportLeader(String... behind) {
     ReplicaStatus.Builder replica = ReplicaStatus.newBuilder().setGroupId("g1").setLeaderId("n1");
-    THREE.forEach(
-        id ->
-            replica
-                .addMembersBuilder()
-                .setNodeId(id)
-                .setAlive(true)
-                .setLagEntries(List.of(behind).contains(id) ? 5_000 : 0));
-    THREE.forEach(
-        id ->
-            statuses.put(
-                id,
-                new NodeAnswer.Answered(
-                    NodeStatus.newBuilder()
-                        .addReplicas(replica.setRole(id.equals("n1") ? "leader" : "follower"))
-                        .build(),
-                    0,
-                    0)));
+    THREE.forEach(id ->
+        replica
+            .addMembersBuilder()
+            .setNodeId(id)
+            .setAlive(true)
+            .setLagEntries(List.of(behind).contains(id) ? 5_000 : 0));
+    THREE.forEach(id ->
+        statuses.put(
+            id,
+            new NodeAnswer.Answered(
+                NodeStatus.newBuilder()
+                    .addReplicas(replica.setRole(id.equals("n1") ? "leader" : "follower"))
+                    .build(),
+                0,
+                0)));
   }
 
   private Optional<ChangeMembersRequest> next(long nowMs) {

@@ -79,13 +79,11 @@ final class HandoverTest {
   private void catchUp(int writesPerStep) {
     cluster.runUntil(() -> cluster.isIn("g2", MovePhase.MOVE_PHASE_IMPORTING));
     IntStream.range(0, 150).forEach(key -> cluster.put("g1", key, new byte[1], MINUTE));
-    cluster.runUntil(
-        () -> {
-          cluster.nowMs += 5_000;
-          IntStream.range(0, writesPerStep)
-              .forEach(key -> cluster.put("g1", key, new byte[1], MINUTE));
-          return !cluster.events.isEmpty();
-        });
+    cluster.runUntil(() -> {
+      cluster.nowMs += 5_000;
+      IntStream.range(0, writesPerStep).forEach(key -> cluster.put("g1", key, new byte[1], MINUTE));
+      return !cluster.events.isEmpty();
+    });
   }
 
   @Test
@@ -175,14 +173,12 @@ final class HandoverTest {
   @Test
   void eachKeyCountsInTheGroupThatOwnsIt() {
     Usage all = cluster.groups.get("g1").machine().usage(TENANT);
-    cluster.runUntil(
-        () -> {
-          cluster.groups.forEach(
-              (id, group) ->
-                  assertThat(group.machine().usage(TENANT))
-                      .isEqualTo(cluster.ownership(id).since(TENANT, 0) > 0 ? all : Usage.NONE));
-          return cluster.job.getEndedAtMs() > 0;
-        });
+    cluster.runUntil(() -> {
+      cluster.groups.forEach((id, group) ->
+          assertThat(group.machine().usage(TENANT))
+              .isEqualTo(cluster.ownership(id).since(TENANT, 0) > 0 ? all : Usage.NONE));
+      return cluster.job.getEndedAtMs() > 0;
+    });
   }
 
   @Test
@@ -214,13 +210,12 @@ final class HandoverTest {
     cluster.groups.values().forEach(group -> group.apply(new Command.RemoveTenant(TENANT, 1_000)));
     cluster.finish();
 
-    cluster.groups.forEach(
-        (id, group) -> {
-          assertThat(cluster.ownership(id).removal(TENANT)).isEqualTo(Ownership.Removal.DONE);
-          assertThat(cluster.keys(id)).isEmpty();
-          assertThat(stored(id, 9)).isEmpty();
-          assertThat(stored(id, 10)).isEmpty();
-        });
+    cluster.groups.forEach((id, group) -> {
+      assertThat(cluster.ownership(id).removal(TENANT)).isEqualTo(Ownership.Removal.DONE);
+      assertThat(cluster.keys(id)).isEmpty();
+      assertThat(stored(id, 9)).isEmpty();
+      assertThat(stored(id, 10)).isEmpty();
+    });
   }
 
   @Test
@@ -265,11 +260,10 @@ final class HandoverTest {
   private List<String> rowsWithAuthors(String groupId) {
     try (StateView view = cluster.groups.get(groupId).machine().view()) {
       return cluster.keys(groupId).stream()
-          .map(
-              row ->
-                  HexFormat.of().formatHex(row.key())
-                      + HexFormat.of().formatHex(row.version().value())
-                      + view.modified(TENANT, row.version().stamp()))
+          .map(row ->
+              HexFormat.of().formatHex(row.key())
+                  + HexFormat.of().formatHex(row.version().value())
+                  + view.modified(TENANT, row.version().stamp()))
           .toList();
     }
   }

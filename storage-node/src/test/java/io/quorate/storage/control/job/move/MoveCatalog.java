@@ -37,11 +37,10 @@ public final class MoveCatalog {
     records.put(
         CatalogKeys.CLUSTER, ClusterRecord.newBuilder().setFormatLevel(level.number()).build());
     List.of("meta", "g1", "g2", "g3")
-        .forEach(
-            id ->
-                records.put(
-                    CatalogKeys.group(id),
-                    GroupRecord.newBuilder().setGroupId(id).addReplicas("n1").build()));
+        .forEach(id ->
+            records.put(
+                CatalogKeys.group(id),
+                GroupRecord.newBuilder().setGroupId(id).addReplicas("n1").build()));
     records.put(
         CatalogKeys.tenant("acme"),
         TenantRecord.newBuilder().setName("acme").setTenantId(TENANT).setShards(4).build());

@@ -130,11 +130,10 @@ final class MoveFixture implements MoveDriver.Ports {
       drivers
           .computeIfAbsent(job.getMove().getCurrent(), move -> new MoveDriver(this, move))
           .step(job.getMove(), true)
-          .exceptionally(
-              error -> {
-                failures.add(error);
-                return null;
-              });
+          .exceptionally(error -> {
+            failures.add(error);
+            return null;
+          });
     }
   }
 

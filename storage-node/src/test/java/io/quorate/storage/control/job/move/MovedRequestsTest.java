@@ -31,11 +31,10 @@ class MovedRequestsTest {
     cluster.groups.values().forEach(group -> group.keepsRequestIds = true);
     List<Outcome> first = IntStream.range(0, 100).mapToObj(n -> write(cluster, "g1", n)).toList();
 
-    cluster.runUntil(
-        () -> {
-          cluster.nowMs += 10_000;
-          return cluster.job.getEndedAtMs() > 0;
-        });
+    cluster.runUntil(() -> {
+      cluster.nowMs += 10_000;
+      return cluster.job.getEndedAtMs() > 0;
+    });
 
     assertThat(cluster.events).noneMatch(event -> event.hasAbort());
     assertThat(IntStream.range(0, 100).mapToObj(n -> write(cluster, "g2", n))).isEqualTo(first);

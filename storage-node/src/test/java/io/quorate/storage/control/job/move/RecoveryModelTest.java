@@ -133,24 +133,22 @@ final class RecoveryModelTest {
     Map<String, Long> revisions = new HashMap<>();
     whole.commands.clear();
     whole.events.clear();
-    whole.runUntil(
-        () -> {
-          for (String id : GROUPS) {
-            long revision = whole.groups.get(id).machine().position().revision();
-            // Repeated commands change nothing, and would only multiply the cases.
-            if (revision != revisions.getOrDefault(id, revision)) {
-              whole.commands.stream()
-                  .filter(call -> call.getGroupId().equals(id))
-                  .forEach(call -> history.add(new Entry(id, cluster -> cluster.serve(call))));
-            }
-            revisions.put(id, revision);
-          }
-          whole.events.forEach(
-              event -> history.add(new Entry(META, cluster -> cluster.record(event))));
-          whole.commands.clear();
-          whole.events.clear();
-          return reached.getAsBoolean();
-        });
+    whole.runUntil(() -> {
+      for (String id : GROUPS) {
+        long revision = whole.groups.get(id).machine().position().revision();
+        // Repeated commands change nothing, and would only multiply the cases.
+        if (revision != revisions.getOrDefault(id, revision)) {
+          whole.commands.stream()
+              .filter(call -> call.getGroupId().equals(id))
+              .forEach(call -> history.add(new Entry(id, cluster -> cluster.serve(call))));
+        }
+        revisions.put(id, revision);
+      }
+      whole.events.forEach(event -> history.add(new Entry(META, cluster -> cluster.record(event))));
+      whole.commands.clear();
+      whole.events.clear();
+      return reached.getAsBoolean();
+    });
   }
 
   /** Raises the value of each shard's key. */
@@ -166,10 +164,8 @@ final class RecoveryModelTest {
             whole,
             id,
             cluster ->
-                values.forEach(
-                    (key, value) ->
-                        cluster.put(
-                            id, key, new byte[] {value.byteValue()}, Lifetime.FOREVER, epoch)));
+                values.forEach((key, value) ->
+                    cluster.put(id, key, new byte[] {value.byteValue()}, Lifetime.FOREVER, epoch)));
       }
     }
   }
@@ -239,36 +235,34 @@ final class RecoveryModelTest {
   /** Runs the job, if the catalog still has it, beside the repair. */
   private static void settle(
       MoveFixture cluster, BooleanSupplier isRepairNext, Map<Integer, Integer> kept) {
-    cluster.runUntil(
-        () -> {
-          cluster.nowMs += 30_000;
-          if (isRepairNext.getAsBoolean()) {
-            var unused = cluster.repairOnce(Map.of());
-            checkKept(cluster, kept);
-          }
-          Optional<JobRecord> running =
-              cluster.catalog.view().getJobsList().stream().filter(JobRecord::hasMove).findFirst();
-          running.ifPresent(job -> cluster.job = job);
-          return running.isEmpty();
-        });
+    cluster.runUntil(() -> {
+      cluster.nowMs += 30_000;
+      if (isRepairNext.getAsBoolean()) {
+        var unused = cluster.repairOnce(Map.of());
+        checkKept(cluster, kept);
+      }
+      Optional<JobRecord> running =
+          cluster.catalog.view().getJobsList().stream().filter(JobRecord::hasMove).findFirst();
+      running.ifPresent(job -> cluster.job = job);
+      return running.isEmpty();
+    });
     cluster.repairAll(Map.of());
     checkKept(cluster, kept);
   }
 
   /** Checks the shards that had an owner against the lowest values that they may serve. */
   private static void checkKept(MoveFixture cluster, Map<Integer, Integer> kept) {
-    kept.forEach(
-        (shard, lowest) -> {
-          assertThat(LostShards.contains(cluster.tenant(), shard))
-              .as("shard %s is lost", shard)
-              .isFalse();
-          String routed = routed(cluster, shard);
-          if (owners(cluster, shard).contains(routed)) {
-            assertThat(value(cluster, routed, shard))
-                .as("value of shard %s", shard)
-                .isGreaterThanOrEqualTo(lowest);
-          }
-        });
+    kept.forEach((shard, lowest) -> {
+      assertThat(LostShards.contains(cluster.tenant(), shard))
+          .as("shard %s is lost", shard)
+          .isFalse();
+      String routed = routed(cluster, shard);
+      if (owners(cluster, shard).contains(routed)) {
+        assertThat(value(cluster, routed, shard))
+            .as("value of shard %s", shard)
+            .isGreaterThanOrEqualTo(lowest);
+      }
+    });
   }
 
   private static List<String> owners(MoveFixture cluster, int shard) {

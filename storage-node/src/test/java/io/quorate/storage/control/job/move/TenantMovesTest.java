@@ -128,12 +128,11 @@ final class TenantMovesTest {
     clean(commit(catalog.begin("g3", 0, 0)));
 
     assertThatThrownBy(() -> catalog.change(moving)).hasMessageContaining("invalid plan_id");
-    assertThatThrownBy(
-            () ->
-                catalog.change(
-                    CatalogChange.newBuilder()
-                        .setRemoveGroup(
-                            RemoveGroupRequest.newBuilder().setGroupId("g1").setPlanId(planId))))
+    assertThatThrownBy(() ->
+            catalog.change(
+                CatalogChange.newBuilder()
+                    .setRemoveGroup(
+                        RemoveGroupRequest.newBuilder().setGroupId("g1").setPlanId(planId))))
         .hasMessageContaining("invalid plan_id");
   }
 
@@ -180,11 +179,10 @@ final class TenantMovesTest {
     CatalogChange.Builder accept = CatalogChange.newBuilder().setAcceptLoss("acme");
     assertThatThrownBy(() -> catalog.change(accept)).hasMessageContaining("has no lost shards");
     catalog.records.put(CatalogKeys.tenant("acme"), LostShards.with(tenant(), 1, 2, true));
-    assertThatThrownBy(
-            () ->
-                catalog.change(
-                    CatalogChange.newBuilder()
-                        .setCreateBackup(CreateBackupRequest.newBuilder().setTenant("acme"))))
+    assertThatThrownBy(() ->
+            catalog.change(
+                CatalogChange.newBuilder()
+                    .setCreateBackup(CreateBackupRequest.newBuilder().setTenant("acme"))))
         .hasMessageContaining("the backup would be incomplete");
     catalog.change(accept);
     assertThat(LostShards.isDamaged(tenant())).isFalse();

@@ -112,12 +112,11 @@ final class RevertAcrossMovesTest {
   @Test
   void aSelectionIsRejectedUntilAllNodesKnowIt(@TempDir Path other) throws IOException {
     try (RevertCluster older = new RevertCluster(other, FormatLevel.OPERATIONS)) {
-      assertThatThrownBy(
-              () ->
-                  older.begin(
-                      selection("a", "b*")
-                          .putAllTarget(older.position())
-                          .putAllReplaced(older.position())))
+      assertThatThrownBy(() ->
+              older.begin(
+                  selection("a", "b*")
+                      .putAllTarget(older.position())
+                      .putAllReplaced(older.position())))
           .hasMessageContaining("needs format level 16");
     }
   }

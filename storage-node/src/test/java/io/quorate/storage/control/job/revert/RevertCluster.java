@@ -140,11 +140,10 @@ final class RevertCluster implements AutoCloseable {
                 StoreKeys.endOf(TENANT, 3, new byte[0]),
                 view.position().revision(),
                 new MvccStore.ScanBudget(100_000, 1 << 30, false, false))
-            .forEach(
-                row ->
-                    keys.put(
-                        new String(StoreKeys.keyOf(row.key()), UTF_8),
-                        new String(row.version().value(), UTF_8)));
+            .forEach(row ->
+                keys.put(
+                    new String(StoreKeys.keyOf(row.key()), UTF_8),
+                    new String(row.version().value(), UTF_8)));
       }
     }
     return keys;
@@ -218,12 +217,11 @@ final class RevertCluster implements AutoCloseable {
 
   void updateHolds() {
     CatalogView view = catalog.view().toBuilder().setRevision(++viewRevision).build();
-    groups.forEach(
-        (id, group) -> {
-          new JobHistory(new BackupHolds(), new RevertHolds(() -> 600_000)).tick(group, view);
-          // Proposals are applied in order.
-          apply(id, new Command.CatalogUpdate(List.of(), List.of()));
-        });
+    groups.forEach((id, group) -> {
+      new JobHistory(new BackupHolds(), new RevertHolds(() -> 600_000)).tick(group, view);
+      // Proposals are applied in order.
+      apply(id, new Command.CatalogUpdate(List.of(), List.of()));
+    });
   }
 
   /** Runs the current phase in one group, as a new leader would, and does not record it. */

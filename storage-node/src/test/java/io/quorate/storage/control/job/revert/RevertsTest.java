@@ -129,11 +129,10 @@ class RevertsTest {
     assertThat(begin("a/b/")).isEqualTo(job);
     assertThatThrownBy(() -> begin("a/")).hasMessageContaining("job 1 is reverting");
     assertThatThrownBy(() -> begin("a/b/c")).hasMessageContaining("job 1 is reverting");
-    assertThatThrownBy(
-            () ->
-                change(
-                    CatalogChange.newBuilder()
-                        .setRestoreInPlace(RestoreInPlaceRequest.newBuilder().setTenant("acme"))))
+    assertThatThrownBy(() ->
+            change(
+                CatalogChange.newBuilder()
+                    .setRestoreInPlace(RestoreInPlaceRequest.newBuilder().setTenant("acme"))))
         .hasMessageContaining("job 1 is reverting");
     assertThatThrownBy(() -> begin("z/")).hasMessageContaining("too many reverts");
 

@@ -149,14 +149,13 @@ final class RotationCluster {
             .setMachineTimeoutMs(TIMEOUT_MS);
     machines().stream()
         .filter(name -> !List.of(expels).contains(name))
-        .forEach(
-            name ->
-                plan.addRecipientsBuilder()
-                    .setName(name)
-                    .setPublicKey(identity(name).getPublicKey())
-                    .setHasNode(true)
-                    .getSecretsBuilder()
-                    .setEnvelope(ByteString.copyFromUtf8(name + plan.getGeneration())));
+        .forEach(name ->
+            plan.addRecipientsBuilder()
+                .setName(name)
+                .setPublicKey(identity(name).getPublicKey())
+                .setHasNode(true)
+                .getSecretsBuilder()
+                .setEnvelope(ByteString.copyFromUtf8(name + plan.getGeneration())));
     return plan;
   }
 
@@ -228,14 +227,13 @@ final class RotationCluster {
         job.getEndedAtMs() > 0
             ? Optional.empty()
             : new RotationSteps(job, view(), observed(), nowMs).next();
-    event.ifPresent(
-        next ->
-            change(
-                CatalogChange.newBuilder()
-                    .setAdvanceJob(
-                        AdvanceJobRequest.newBuilder()
-                            .setJobId(job.getJobId())
-                            .setSecrets(next.setKey(signingKey())))));
+    event.ifPresent(next ->
+        change(
+            CatalogChange.newBuilder()
+                .setAdvanceJob(
+                    AdvanceJobRequest.newBuilder()
+                        .setJobId(job.getJobId())
+                        .setSecrets(next.setKey(signingKey())))));
     return event.isPresent();
   }
 
@@ -255,24 +253,22 @@ final class RotationCluster {
     List<String> up = new ArrayList<>(machines());
     up.removeAll(off);
     ObservedCluster.Builder observed = ObservedCluster.newBuilder().addAllReachableNodes(up);
-    up.forEach(
-        name ->
-            observed.putNodes(
-                name,
-                ObservedNode.newBuilder()
-                    .setDiskFreeBytes(1L << 40)
-                    .setDiskTotalBytes(1L << 40)
-                    .build()));
+    up.forEach(name ->
+        observed.putNodes(
+            name,
+            ObservedNode.newBuilder()
+                .setDiskFreeBytes(1L << 40)
+                .setDiskTotalBytes(1L << 40)
+                .build()));
     ObservedGroup.Builder meta = ObservedGroup.newBuilder();
     now()
         .group("meta")
         .getReplicasList()
-        .forEach(
-            name ->
-                meta.addMembersBuilder()
-                    .setNodeId(name)
-                    .setUp(up.contains(name))
-                    .setCaughtUp(up.contains(name)));
+        .forEach(name ->
+            meta.addMembersBuilder()
+                .setNodeId(name)
+                .setUp(up.contains(name))
+                .setCaughtUp(up.contains(name)));
     return observed.putGroups("meta", meta.build()).build();
   }
 }

@@ -40,13 +40,12 @@ class PauseKeeperTest {
             new Command.Pause(Step.BEGIN, TENANT, JOB, CATALOG_REVISION))) {
       var unused = group.propose(command).toCompletableFuture().join();
     }
-    group.onPublished(
-        position -> {
-          TenantPause pause = group.machine().ownership().pause(TENANT);
-          if (!pause.isActive()) {
-            end.complete(pause.phase());
-          }
-        });
+    group.onPublished(position -> {
+      TenantPause pause = group.machine().ownership().pause(TENANT);
+      if (!pause.isActive()) {
+        end.complete(pause.phase());
+      }
+    });
   }
 
   @AfterEach

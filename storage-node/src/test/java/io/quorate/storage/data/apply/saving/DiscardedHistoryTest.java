@@ -124,13 +124,12 @@ final class DiscardedHistoryTest {
   @Test
   void readsDuringTheEntryFindOtherKeysButNoPlaceholder() {
     AtomicLong checks = new AtomicLong();
-    onChange(
-        key -> {
-          if (Arrays.equals(key, LAST)) {
-            checkReads();
-            checks.incrementAndGet();
-          }
-        });
+    onChange(key -> {
+      if (Arrays.equals(key, LAST)) {
+        checkReads();
+        checks.incrementAndGet();
+      }
+    });
 
     replica.apply(DELETE_ALL, NO_SPACE);
 
@@ -146,12 +145,11 @@ final class DiscardedHistoryTest {
       assertThatThrownBy(
               () -> view.scan(LAST, other, now, new MvccStore.ScanBudget(9, 9, false, false)))
           .isInstanceOf(RevisionException.class);
-      assertThatThrownBy(
-              () ->
-                  view.changes(
-                      List.of(new MvccStore.KeyRange(LAST, other)),
-                      now - 1,
-                      new MvccStore.ChangeBudget(9, 9, 0)))
+      assertThatThrownBy(() ->
+              view.changes(
+                  List.of(new MvccStore.KeyRange(LAST, other)),
+                  now - 1,
+                  new MvccStore.ChangeBudget(9, 9, 0)))
           .isInstanceOf(RevisionException.class);
     }
   }

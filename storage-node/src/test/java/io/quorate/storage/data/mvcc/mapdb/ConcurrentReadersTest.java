@@ -72,15 +72,14 @@ final class ConcurrentReadersTest {
     AtomicBoolean isOver = new AtomicBoolean();
     ExecutorService cleaner = Executors.newSingleThreadExecutor();
     Future<Integer> rounds =
-        cleaner.submit(
-            () -> {
-              int count = 0;
-              for (; !isOver.get(); count++) {
-                writer.checkpoint();
-                store.clean(() -> {});
-              }
-              return count;
-            });
+        cleaner.submit(() -> {
+          int count = 0;
+          for (; !isOver.get(); count++) {
+            writer.checkpoint();
+            store.clean(() -> {});
+          }
+          return count;
+        });
     try {
       readersOf(store, writer, () -> isOver.set(true), rounds);
       assertThat(rounds.get()).isGreaterThan(3);
@@ -100,14 +99,13 @@ final class ConcurrentReadersTest {
       throws InterruptedException, ExecutionException {
     Mutator write = new Mutator(store);
     Random random = new Random(1);
-    writer.betweenWrites(
-        () -> {
-          write.next();
-          for (int i = 0; i < ACCOUNTS; i++) {
-            write.put(bytes(account(i)), value(10, random));
-          }
-          write.publish();
-        });
+    writer.betweenWrites(() -> {
+      write.next();
+      for (int i = 0; i < ACCOUNTS; i++) {
+        write.put(bytes(account(i)), value(10, random));
+      }
+      write.publish();
+    });
 
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RUN_MS);
     AtomicLong checked = new AtomicLong();
@@ -116,17 +114,16 @@ final class ConcurrentReadersTest {
     for (int reader = 0; reader < 4; reader++) {
       int kind = reader;
       running.add(
-          readers.submit(
-              () -> {
-                while (System.nanoTime() < endNanos) {
-                  try {
-                    assertThat(sum(store, kind)).isEqualTo(SUM);
-                    checked.incrementAndGet();
-                  } catch (RevisionException compacted) {
-                    assertThat(compacted.isCompacted()).isTrue();
-                  }
-                }
-              }));
+          readers.submit(() -> {
+            while (System.nanoTime() < endNanos) {
+              try {
+                assertThat(sum(store, kind)).isEqualTo(SUM);
+                checked.incrementAndGet();
+              } catch (RevisionException compacted) {
+                assertThat(compacted.isCompacted()).isTrue();
+              }
+            }
+          }));
     }
     try {
       while (System.nanoTime() < endNanos) {
@@ -214,12 +211,11 @@ final class ConcurrentReadersTest {
 
   private static long sum(PinnedView view) {
     AtomicLong sum = new AtomicLong();
-    view.forEach(
-        (key, versions) -> {
-          Version newest = versions.get(0);
-          sum.addAndGet(newest.isDeleted() ? 0 : amount(newest));
-          return true;
-        });
+    view.forEach((key, versions) -> {
+      Version newest = versions.get(0);
+      sum.addAndGet(newest.isDeleted() ? 0 : amount(newest));
+      return true;
+    });
     return sum.get();
   }
 

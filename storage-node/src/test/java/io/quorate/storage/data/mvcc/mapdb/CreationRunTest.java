@@ -65,12 +65,10 @@ final class CreationRunTest {
   private void block(Stream<byte[]> keys) {
     List<byte[]> sorted = keys.toList();
     long next = real.position().revision() + 1;
-    revision(
-        (store, write) ->
-            store.putSorted(
-                sorted,
-                (key, previous) ->
-                    previous != null ? null : new Version(next, next, 1, 0, 0, key)));
+    revision((store, write) ->
+        store.putSorted(
+            sorted,
+            (key, previous) -> previous != null ? null : new Version(next, next, 1, 0, 0, key)));
   }
 
   private void reopen() {
@@ -108,15 +106,14 @@ final class CreationRunTest {
     revision((store, write) -> write.put(key(TENANT, 2_000), new byte[1]));
     block(keys(TENANT, 1_000, 30, 100));
     block(keys(TENANT, 1_101, 20, 1));
-    revision(
-        (store, write) ->
-            write
-                .put(key(TENANT, 1_000), new byte[2])
-                .put(key(TENANT, 1_105), new byte[3_000])
-                .put(key(TENANT, 2_150), new byte[1])
-                .delete(key(TENANT, 1_101))
-                .delete(key(TENANT, 2_500))
-                .delete(key(TENANT, 3_900)));
+    revision((store, write) ->
+        write
+            .put(key(TENANT, 1_000), new byte[2])
+            .put(key(TENANT, 1_105), new byte[3_000])
+            .put(key(TENANT, 2_150), new byte[1])
+            .delete(key(TENANT, 1_101))
+            .delete(key(TENANT, 2_500))
+            .delete(key(TENANT, 3_900)));
     block(keys(TENANT, 3_890, 300, 1));
     revision((store, write) -> write.delete(key(TENANT, 1_505)).delete(key(TENANT, 4_000)));
 

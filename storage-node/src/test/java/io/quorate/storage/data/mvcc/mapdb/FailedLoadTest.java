@@ -57,12 +57,11 @@ final class FailedLoadTest {
 
   private static Iterator<Row> interruptingRows(int count) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i -> {
-              Thread.currentThread().interrupt();
-              return new Row(
-                  Mutator.bytes("key" + i), List.of(new Version(1, 1, 1, 0, 0, new byte[1 << 20])));
-            })
+        .mapToObj(i -> {
+          Thread.currentThread().interrupt();
+          return new Row(
+              Mutator.bytes("key" + i), List.of(new Version(1, 1, 1, 0, 0, new byte[1 << 20])));
+        })
         .iterator();
   }
 }

@@ -179,11 +179,10 @@ final class OpenStoreDamageTest {
       // The earlier records are MapDB's catalog, which is read only when the tree is opened.
       if (id >= 9) {
         flip(middle, 3);
-        assertDamaged(
-            () -> {
-              store.verifyFiles(bytes -> {});
-              store.pin().forEach((key, versions) -> true);
-            });
+        assertDamaged(() -> {
+          store.verifyFiles(bytes -> {});
+          store.pin().forEach((key, versions) -> true);
+        });
         found++;
         abandon();
         create();

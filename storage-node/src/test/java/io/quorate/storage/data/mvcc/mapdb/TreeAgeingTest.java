@@ -48,11 +48,10 @@ final class TreeAgeingTest {
   @CsvSource({"1, 100, 8", "-1, 10, 8", "1, 1, 3000"})
   void aRangeThatTurnsOverKeepsItsLeavesAndItsBytes(int direction, int backlog, int valueBytes) {
     IntStream.range(0, 500)
-        .forEach(
-            i -> {
-              put(key("a", i), 8);
-              put(key("z", i), 8);
-            });
+        .forEach(i -> {
+          put(key("a", i), 8);
+          put(key("z", i), 8);
+        });
     for (int i = 0; i < Integer.getInteger("test.steps", 12_000); i++) {
       put(key("job", direction * i), valueBytes);
       delete(key("job", direction * (i - backlog)));

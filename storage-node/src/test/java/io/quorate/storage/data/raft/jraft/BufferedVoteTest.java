@@ -28,14 +28,13 @@ class BufferedVoteTest {
           List<RequestVoteRequest> sent = new CopyOnWriteArrayList<>();
           run.group()
               .network
-              .tap(
-                  (route, request) -> {
-                    if (request instanceof RequestVoteRequest vote
-                        && !vote.getPreVote()
-                        && route.from().equals(candidate.id)) {
-                      sent.add(vote);
-                    }
-                  });
+              .tap((route, request) -> {
+                if (request instanceof RequestVoteRequest vote
+                    && !vote.getPreVote()
+                    && route.from().equals(candidate.id)) {
+                  sent.add(vote);
+                }
+              });
           candidate.delaySyncs(HANGS);
 
           FastFailover.stand(candidate.raftNode(), run.term());

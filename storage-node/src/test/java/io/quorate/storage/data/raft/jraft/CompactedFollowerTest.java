@@ -49,12 +49,11 @@ class CompactedFollowerTest {
             run.group().network.heal();
             run.group()
                 .network
-                .tap(
-                    (route, request) -> {
-                      if (request instanceof InstallSnapshotRequest) {
-                        requests.incrementAndGet();
-                      }
-                    });
+                .tap((route, request) -> {
+                  if (request instanceof InstallSnapshotRequest) {
+                    requests.incrementAndGet();
+                  }
+                });
 
             // Longer than the follower's limit for a stall, and than two idle timeouts.
             run.group().serveUntil(follower::isStalled, 8_000);

@@ -101,14 +101,13 @@ record DirectedRun(HostileGroup group, HostileNode leader, long term, List<Hosti
 
   /** Only heartbeats, probes and snapshots reach the follower, up to a term. */
   void failEntries(HostileNode follower, long lastTerm) {
-    group.network.tap(
-        (route, request) -> {
-          if (route.to().equals(follower.id)
-              && request instanceof AppendEntriesRequest append
-              && append.getEntriesCount() > 0
-              && append.getTerm() <= lastTerm) {
-            throw new IOException("the entries are not sent");
-          }
-        });
+    group.network.tap((route, request) -> {
+      if (route.to().equals(follower.id)
+          && request instanceof AppendEntriesRequest append
+          && append.getEntriesCount() > 0
+          && append.getTerm() <= lastTerm) {
+        throw new IOException("the entries are not sent");
+      }
+    });
   }
 }

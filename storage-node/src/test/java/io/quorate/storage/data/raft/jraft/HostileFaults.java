@@ -119,20 +119,19 @@ record HostileFaults(HostileGroup group, Random random) {
     HostileNode leader = leader();
     Blockage blockage = any(List.of(Blockage.CLOSED, Blockage.SILENT));
     AtomicBoolean isSeparated = new AtomicBoolean();
-    group.network.tap(
-        (route, request) -> {
-          if (request instanceof AppendEntriesRequest append) {
-            for (EntryMeta entry : append.getEntriesList()) {
-              if (entry.getOldPeersCount() > 0 && !isSeparated.getAndSet(true)) {
-                Set<String> side = new HashSet<>(Set.of(route.from()));
-                entry.getPeersList().stream()
-                    .filter(peer -> !entry.getOldPeersList().contains(peer))
-                    .forEach(peer -> side.add(peer.substring(0, peer.indexOf(':'))));
-                separate(side, blockage);
-              }
-            }
+    group.network.tap((route, request) -> {
+      if (request instanceof AppendEntriesRequest append) {
+        for (EntryMeta entry : append.getEntriesList()) {
+          if (entry.getOldPeersCount() > 0 && !isSeparated.getAndSet(true)) {
+            Set<String> side = new HashSet<>(Set.of(route.from()));
+            entry.getPeersList().stream()
+                .filter(peer -> !entry.getOldPeersList().contains(peer))
+                .forEach(peer -> side.add(peer.substring(0, peer.indexOf(':'))));
+            separate(side, blockage);
           }
-        });
+        }
+      }
+    });
     Set<String> voters = new HashSet<>(Set.of(leader.id));
     voters.addAll(ids(shuffled(group.nodes).subList(0, random.nextInt(4))));
     group.want(voters, Set.of());
@@ -149,11 +148,10 @@ record HostileFaults(HostileGroup group, Random random) {
     separate(Set.of(follower.id), Blockage.CLOSED);
     transferLeadership();
     routesFrom(Set.of(follower.id))
-        .forEach(
-            route -> {
-              group.network.block(route, Blockage.HELD);
-              group.network.unblock(route.back());
-            });
+        .forEach(route -> {
+          group.network.block(route, Blockage.HELD);
+          group.network.unblock(route.back());
+        });
     group.serve(ELECTION_TIMEOUT_MS / 2);
     truncateLog(leader());
     group.network.heal();
@@ -195,12 +193,11 @@ record HostileFaults(HostileGroup group, Random random) {
     truncateLog(leader());
     group.network.heal();
     AtomicBoolean isDownloading = new AtomicBoolean();
-    group.network.tap(
-        (route, request) -> {
-          if (request instanceof GetFileRequest && isDownloading.getAndSet(true)) {
-            group.network.block(route, Blockage.HELD);
-          }
-        });
+    group.network.tap((route, request) -> {
+      if (request instanceof GetFileRequest && isDownloading.getAndSet(true)) {
+        group.network.block(route, Blockage.HELD);
+      }
+    });
     group.serveUntil(isDownloading::get, FAILOVER_MS);
     HostileNode victim = random.nextBoolean() ? follower : leader();
     victim.crash(random.nextBoolean());

@@ -191,15 +191,13 @@ final class HostileGroup implements AutoCloseable {
     return leader()
         .map(leader -> leader.replica().status())
         .filter(this::hasWantedMembers)
-        .filter(
-            leader ->
-                nodes.stream()
-                    .filter(this::isMember)
-                    .map(node -> node.replica().status())
-                    .allMatch(
-                        member ->
-                            member.term() == leader.term()
-                                && member.appliedIndex() >= leader.logLastIndex()))
+        .filter(leader ->
+            nodes.stream()
+                .filter(this::isMember)
+                .map(node -> node.replica().status())
+                .allMatch(member ->
+                    member.term() == leader.term()
+                        && member.appliedIndex() >= leader.logLastIndex()))
         .isPresent();
   }
 

@@ -101,11 +101,10 @@ final class HostileNode {
     if (!log.exists(GROUP)) {
       log.create(GROUP);
     }
-    log.onSyncStart(
-        () -> {
-          isSyncDelayed = syncMs > 0;
-          delay(() -> syncMs);
-        });
+    log.onSyncStart(() -> {
+      isSyncDelayed = syncMs > 0;
+      delay(() -> syncMs);
+    });
     engine =
         new JRaftEngine(
             id,
@@ -145,11 +144,10 @@ final class HostileNode {
 
   private void openReplica() {
     ToyMachine opened = new ToyMachine();
-    opened.beforeEntry(
-        value -> {
-          delay(() -> applyMs);
-          history.applied(opened.count() + 1, value);
-        });
+    opened.beforeEntry(value -> {
+      delay(() -> applyMs);
+      history.applied(opened.count() + 1, value);
+    });
     earlierStalls = followerStalls();
     machine = opened;
     membershipStep = CompletableFuture.completedFuture(null);
@@ -203,11 +201,10 @@ final class HostileNode {
     membershipStep =
         leader
             .changeMembers(withSelf, otherLearners)
-            .thenCompose(
-                changed ->
-                    leaves && !changed
-                        ? leader.transferLeadership(null)
-                        : CompletableFuture.completedStage(""))
+            .thenCompose(changed ->
+                leaves && !changed
+                    ? leader.transferLeadership(null)
+                    : CompletableFuture.completedStage(""))
             .toCompletableFuture();
   }
 

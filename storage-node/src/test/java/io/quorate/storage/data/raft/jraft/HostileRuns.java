@@ -67,16 +67,15 @@ public final class HostileRuns {
     try {
       CompletableFuture.allOf(
               LongStream.range(first, first + count)
-                  .mapToObj(
-                      seed ->
-                          CompletableFuture.runAsync(
-                              () -> {
-                                if (failures.stream().noneMatch(found -> found.contains(stopAt))) {
-                                  run(seed);
-                                  seeds.increment();
-                                }
-                              },
-                              threads))
+                  .mapToObj(seed ->
+                      CompletableFuture.runAsync(
+                          () -> {
+                            if (failures.stream().noneMatch(found -> found.contains(stopAt))) {
+                              run(seed);
+                              seeds.increment();
+                            }
+                          },
+                          threads))
                   .toArray(CompletableFuture<?>[]::new))
           .join();
     } finally {

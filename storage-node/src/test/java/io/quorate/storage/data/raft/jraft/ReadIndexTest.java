@@ -37,15 +37,14 @@ class ReadIndexTest {
 
   /** Elections are quick here, so a busy machine may change the leader under a read. */
   private static void readAtLeader(TestCluster cluster) {
-    Await.until(
-        () -> {
-          try {
-            TestCluster.read(cluster.leader(G).replicas.get(G)).get(5, TimeUnit.SECONDS);
-            return true;
-          } catch (Exception e) {
-            return false;
-          }
-        });
+    Await.until(() -> {
+      try {
+        TestCluster.read(cluster.leader(G).replicas.get(G)).get(5, TimeUnit.SECONDS);
+        return true;
+      } catch (Exception e) {
+        return false;
+      }
+    });
   }
 
   @Test
@@ -55,13 +54,12 @@ class ReadIndexTest {
       TestNode leader = cluster.leader(G);
       AtomicInteger answered = new AtomicInteger(1);
       Thread writer =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 200; i++) {
-                  cluster.write(G, "e" + i);
-                  answered.incrementAndGet();
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 200; i++) {
+              cluster.write(G, "e" + i);
+              answered.incrementAndGet();
+            }
+          });
       writer.start();
       int done = 0;
       while (writer.isAlive() || done == 0) {

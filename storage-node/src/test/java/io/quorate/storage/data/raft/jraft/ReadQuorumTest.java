@@ -42,13 +42,12 @@ class ReadQuorumTest {
     var members = new ConfigurationEntry(new LogId(), nodes(voters), nodes(oldVoters));
 
     new ReadQuorum(PeerIds.of("1"), members, results::add)
-        .start(
-            (voter, reply) -> {
-              boolean confirms = confirming.contains(PeerIds.nodeId(voter));
-              reply.setResponse(
-                  AppendEntriesResponse.newBuilder().setTerm(1).setSuccess(confirms).build());
-              reply.run(Status.OK());
-            });
+        .start((voter, reply) -> {
+          boolean confirms = confirming.contains(PeerIds.nodeId(voter));
+          reply.setResponse(
+              AppendEntriesResponse.newBuilder().setTerm(1).setSuccess(confirms).build());
+          reply.run(Status.OK());
+        });
 
     assertThat(results).containsExactly(isConfirmed);
   }

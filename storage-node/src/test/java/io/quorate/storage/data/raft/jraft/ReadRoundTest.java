@@ -59,17 +59,15 @@ class ReadRoundTest {
 
   @Test
   void endsAreToldWhenTheThreadHasLeftJRaftEachAfterTheOtherAndSurviveOneThatThrows() {
-    DeferredCallbacks.during(
-        () -> {
-          answer(true, 3);
-          end(
-              () -> {
-                throw new IllegalStateException("an end that fails, as expected here");
-              });
-          end(() -> DeferredCallbacks.during(() -> nested("first")));
-          end(() -> ends.add("second"));
-          assertThat(ends).isEmpty();
-        });
+    DeferredCallbacks.during(() -> {
+      answer(true, 3);
+      end(() -> {
+        throw new IllegalStateException("an end that fails, as expected here");
+      });
+      end(() -> DeferredCallbacks.during(() -> nested("first")));
+      end(() -> ends.add("second"));
+      assertThat(ends).isEmpty();
+    });
     assertThat(ends).containsExactly("ready", "in first", "second", "of first");
   }
 
@@ -105,12 +103,11 @@ class ReadRoundTest {
   @Test
   void aThreadThatRunsEndsForLongIsKnown() {
     List<Boolean> many = new ArrayList<>();
-    DeferredCallbacks.during(
-        () -> {
-          for (int i = 0; i < DeferredCallbacks.MANY; i++) {
-            end(() -> many.add(DeferredCallbacks.hasRunMany()));
-          }
-        });
+    DeferredCallbacks.during(() -> {
+      for (int i = 0; i < DeferredCallbacks.MANY; i++) {
+        end(() -> many.add(DeferredCallbacks.hasRunMany()));
+      }
+    });
     assertThat(many.subList(0, DeferredCallbacks.MANY - 1)).containsOnly(false);
     assertThat(many.get(DeferredCallbacks.MANY - 1)).isTrue();
     assertThat(DeferredCallbacks.hasRunMany()).isFalse();

@@ -133,11 +133,10 @@ class ReplicaMemoryTest {
     CompletableFuture<Long> written = TestCluster.propose(leader.replicas.get(GROUP), LARGE);
 
     Await.until(() -> leader.replicas.get(GROUP).status().logLastIndex() > before);
-    Await.until(
-        () -> {
-          ((JRaftReplica) leader.replicas.get(GROUP)).evictIfStalled();
-          return leader.memory.usedBytes(MemoryUse.LOG) == 0;
-        });
+    Await.until(() -> {
+      ((JRaftReplica) leader.replicas.get(GROUP)).evictIfStalled();
+      return leader.memory.usedBytes(MemoryUse.LOG) == 0;
+    });
     assertThat(written).isNotDone();
 
     full.forEach(MemoryAccount::close);

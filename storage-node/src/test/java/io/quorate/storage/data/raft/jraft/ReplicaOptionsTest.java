@@ -29,10 +29,9 @@ class ReplicaOptionsTest {
   @Test
   void aLeaderOutlastsRepliesThatTakeLongerThanAnElectionTimeout() {
     TransportNodeOptions node =
-        new TransportNodeOptions(
-            () -> {
-              throw new AssertionError("no client is needed");
-            });
+        new TransportNodeOptions(() -> {
+          throw new AssertionError("no client is needed");
+        });
     node.setElectionTimeoutMs(1_000);
 
     assertThat(node.getLeaderLeaseTimeoutMs()).isGreaterThan(2_000);

@@ -41,14 +41,13 @@ class ReplyOrderTest {
 
   @Test
   void aThreadThatTakesNoneHoldsNothingUp() {
-    assertThatThrownBy(
-            () ->
-                order.handle(
-                    false,
-                    () -> handled.add(1),
-                    task -> {
-                      throw new RejectedExecutionException("full");
-                    }))
+    assertThatThrownBy(() ->
+            order.handle(
+                false,
+                () -> handled.add(1),
+                task -> {
+                  throw new RejectedExecutionException("full");
+                }))
         .isInstanceOf(RejectedExecutionException.class);
     reply(2, true);
     assertThat(handled).containsExactly(2);

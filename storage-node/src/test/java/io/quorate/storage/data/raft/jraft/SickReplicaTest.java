@@ -159,10 +159,9 @@ class SickReplicaTest {
 
           FastFailover.stand(candidate.raftNode(), run.term());
 
-          Await.until(
-              () ->
-                  candidate.replica().isLeader()
-                      || !candidate.replica().status().role().matches("candidate|leader"));
+          Await.until(() ->
+              candidate.replica().isLeader()
+                  || !candidate.replica().status().role().matches("candidate|leader"));
           assertThat(candidate.replica().isLeader()).isTrue();
           assertThat(candidate.replica().status().term()).isEqualTo(run.term() + 1);
         });
@@ -200,10 +199,9 @@ class SickReplicaTest {
           behind.delayApplying(HANGS);
           run.commitWrite();
           long last = run.leader().replica().status().logLastIndex();
-          run.awaitInTerm(
-              () ->
-                  behind.replica().status().logLastIndex() == last
-                      && current.replica().status().appliedIndex() == last);
+          run.awaitInTerm(() ->
+              behind.replica().status().logLastIndex() == last
+                  && current.replica().status().appliedIndex() == last);
 
           run.leader().crash(false);
           FastFailover.stand(behind.raftNode(), run.term());

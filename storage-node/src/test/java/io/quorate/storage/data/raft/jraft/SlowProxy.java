@@ -69,11 +69,10 @@ final class SlowProxy {
     client
         .connect(target)
         .onFailure(refused -> caller.close())
-        .onSuccess(
-            callee -> {
-              new Direction(callee, false).readFrom(caller);
-              new Direction(caller, true).readFrom(callee);
-            });
+        .onSuccess(callee -> {
+          new Direction(callee, false).readFrom(caller);
+          new Direction(caller, true).readFrom(callee);
+        });
   }
 
   private final class Direction {
@@ -89,11 +88,10 @@ final class SlowProxy {
 
     void readFrom(NetSocket from) {
       sockets.add(from);
-      from.closeHandler(
-          closed -> {
-            sockets.remove(from);
-            to.close();
-          });
+      from.closeHandler(closed -> {
+        sockets.remove(from);
+        to.close();
+      });
       from.exceptionHandler(reset -> to.close());
       from.handler(this::send).resume();
     }

@@ -99,12 +99,11 @@ class StalledFollowerTest {
           follower.reopenReplica();
           ToyMachine machine = follower.machine();
           CompletableFuture<Void> secondEntry = new CompletableFuture<>();
-          machine.beforeEntry(
-              entry -> {
-                if (machine.appliedIndex() > 0) {
-                  secondEntry.join();
-                }
-              });
+          machine.beforeEntry(entry -> {
+            if (machine.appliedIndex() > 0) {
+              secondEntry.join();
+            }
+          });
           try {
             run.group().network.heal();
             run.awaitInTerm(() -> machine.appliedIndex() > 0);

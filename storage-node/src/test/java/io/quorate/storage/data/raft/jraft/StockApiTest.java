@@ -60,9 +60,8 @@ class StockApiTest {
       if (!field.getType().isPrimitive()) {
         assertThat(field.getDeclaringClass().getMethods())
             .as("public getters for " + constant.getName())
-            .noneMatch(
-                method ->
-                    method.getParameterCount() == 0 && method.getReturnType() == field.getType());
+            .noneMatch(method ->
+                method.getParameterCount() == 0 && method.getReturnType() == field.getType());
       }
     }
   }

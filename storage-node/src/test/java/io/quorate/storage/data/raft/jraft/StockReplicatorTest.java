@@ -67,10 +67,9 @@ class StockReplicatorTest {
       public synchronized LogEntry getEntry(long index) {
         boolean isForRequest =
             Stream.of(Thread.currentThread().getStackTrace())
-                .anyMatch(
-                    frame ->
-                        frame.getClassName().equals(Replicator.class.getName())
-                            && frame.getMethodName().equals("prepareEntry"));
+                .anyMatch(frame ->
+                    frame.getClassName().equals(Replicator.class.getName())
+                        && frame.getMethodName().equals("prepareEntry"));
         return index == replaced && isForRequest ? replacement : super.getEntry(index);
       }
     };

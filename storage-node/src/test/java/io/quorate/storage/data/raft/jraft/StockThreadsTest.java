@@ -86,11 +86,9 @@ class StockThreadsTest {
   }
 
   private void assertWaitsUnderLock(Thread caller) {
-    Await.until(
-        () ->
-            !caller.isAlive()
-                || (caller.getState() == Thread.State.TIMED_WAITING
-                    && isIn(caller, "publishEvent")));
+    Await.until(() ->
+        !caller.isAlive()
+            || (caller.getState() == Thread.State.TIMED_WAITING && isIn(caller, "publishEvent")));
     assertThat(node.writeLock().toString()).contains("Locked by thread " + caller.getName());
   }
 
@@ -136,10 +134,8 @@ class StockThreadsTest {
     node.writeLock().lock();
     try {
       Thread caller = node.inBackground(() -> node.jraft.onError(error));
-      Await.until(
-          () ->
-              !caller.isAlive()
-                  || (caller.getState() == Thread.State.WAITING && isIn(caller, "lock")));
+      Await.until(() ->
+          !caller.isAlive() || (caller.getState() == Thread.State.WAITING && isIn(caller, "lock")));
       assertThat(node.jraft.getNodeState()).isEqualTo(State.STATE_FOLLOWER);
     } finally {
       node.writeLock().unlock();

@@ -94,24 +94,23 @@ final class ToyMachine implements StateMachine {
     CRC32C crc = new CRC32C();
     crc.update(content);
     Thread writer =
-        new Thread(
-            () -> {
-              try {
-                disk.join();
-                for (Path part : parts) {
-                  Files.createLink(directory.resolve(part.getFileName()), part);
-                }
-                ByteBuffer file = ByteBuffer.allocate(8 + content.length);
-                Files.write(
-                    directory.resolve("state"),
-                    file.putLong(crc.getValue()).put(content).array(),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.DSYNC);
-                done.succeeded();
-              } catch (IOException | CompletionException e) {
-                done.failed(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            disk.join();
+            for (Path part : parts) {
+              Files.createLink(directory.resolve(part.getFileName()), part);
+            }
+            ByteBuffer file = ByteBuffer.allocate(8 + content.length);
+            Files.write(
+                directory.resolve("state"),
+                file.putLong(crc.getValue()).put(content).array(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.DSYNC);
+            done.succeeded();
+          } catch (IOException | CompletionException e) {
+            done.failed(e);
+          }
+        });
     writer.start();
   }
 

@@ -214,16 +214,15 @@ class VotingRulesTest {
           AtomicBoolean isWithheld = new AtomicBoolean();
           run.group()
               .network
-              .tap(
-                  (route, request) -> {
-                    if (route.to().equals(staying.id)
-                        && request instanceof AppendEntriesRequest append
-                        && append.getEntriesList().stream()
-                            .anyMatch(e -> e.getPeersCount() == 1 && e.getOldPeersCount() == 0)) {
-                      isWithheld.set(true);
-                      throw new IOException("the final configuration is not sent");
-                    }
-                  });
+              .tap((route, request) -> {
+                if (route.to().equals(staying.id)
+                    && request instanceof AppendEntriesRequest append
+                    && append.getEntriesList().stream()
+                        .anyMatch(e -> e.getPeersCount() == 1 && e.getOldPeersCount() == 0)) {
+                  isWithheld.set(true);
+                  throw new IOException("the final configuration is not sent");
+                }
+              });
           Configuration alone = new Configuration(List.of(PeerIds.of(staying.id)));
           leaving.raftNode().changePeers(alone, status -> {});
           run.awaitInTerm(isWithheld::get);

@@ -163,10 +163,9 @@ class NodeLogTest {
         // The last group is idle most of the time: its entries are copied again and again.
         int steps = group.id().equals("g3") ? round % 10 : 30 + random.nextInt(100);
         threads.add(
-            new Thread(
-                () -> {
-                  for (int step = 0; (powerLoss || step < steps) && group.step(); step++) {}
-                }));
+            new Thread(() -> {
+              for (int step = 0; (powerLoss || step < steps) && group.step(); step++) {}
+            }));
       }
       threads.forEach(Thread::start);
       if (powerLoss) {

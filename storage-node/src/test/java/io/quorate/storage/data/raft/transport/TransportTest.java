@@ -188,12 +188,10 @@ class TransportTest {
     // A reply completes it on the stream's event loop, which sends nothing until both are queued.
     CompletableFuture<BytesValue> onEventLoop = new CompletableFuture<>();
     CompletableFuture<BytesValue> firstReply =
-        onEventLoop.thenCompose(
-            ignored ->
-                call(a, "b", large, 20_000)
-                    .applyToEither(
-                        call(a, "b", PING, true, 20_000, new CompletableFuture<>()),
-                        reply -> reply));
+        onEventLoop.thenCompose(ignored ->
+            call(a, "b", large, 20_000)
+                .applyToEither(
+                    call(a, "b", PING, true, 20_000, new CompletableFuture<>()), reply -> reply));
 
     // Not awaited: a thread that waits for a future may run its dependents itself.
     var unused = call(a, "b", PING, false, 20_000, onEventLoop);
@@ -363,11 +361,10 @@ class TransportTest {
     grpc.callHandler(
         Methods.RAFT_EXCHANGE.server(),
         request ->
-            request.handler(
-                hello -> {
-                  request.response().write(hello("b"));
-                  toA.tryComplete(request.response());
-                }));
+            request.handler(hello -> {
+              request.response().write(hello("b"));
+              toA.tryComplete(request.response());
+            }));
     listen("b", grpc);
     a.connect("b");
     Await.until(() -> a.isConnected("b"));
@@ -382,14 +379,13 @@ class TransportTest {
         Methods.RAFT_EXCHANGE.server(),
         request -> {
           boolean[] greeted = new boolean[1];
-          request.handler(
-              message -> {
-                if (!greeted[0]) {
-                  greeted[0] = true;
-                  hellos.incrementAndGet();
-                  request.response().write(hello(id));
-                }
-              });
+          request.handler(message -> {
+            if (!greeted[0]) {
+              greeted[0] = true;
+              hellos.incrementAndGet();
+              request.response().write(hello(id));
+            }
+          });
         });
     return listen(id, grpc);
   }

@@ -110,41 +110,37 @@ final class AccessModel {
   AccessModel copy() {
     AccessModel copy = new AccessModel();
     copy.hasIssuer = hasIssuer;
-    tenants.forEach(
-        (name, tenant) -> {
-          Tenant same = new Tenant(tenant.id);
-          same.users.putAll(tenant.users);
-          same.grants.putAll(tenant.grants);
-          same.blocked.addAll(tenant.blocked);
-          same.prefix = tenant.prefix;
-          copy.tenants.put(name, same);
-        });
+    tenants.forEach((name, tenant) -> {
+      Tenant same = new Tenant(tenant.id);
+      same.users.putAll(tenant.users);
+      same.grants.putAll(tenant.grants);
+      same.blocked.addAll(tenant.blocked);
+      same.prefix = tenant.prefix;
+      copy.tenants.put(name, same);
+    });
     return copy;
   }
 
   /** The rights of the enabled user who has a secret; empty if nobody can sign in with it. */
   Optional<Set<String>> rightsOfSecret(String tenantName, String secret) {
     return Optional.ofNullable(tenants.get(tenantName))
-        .flatMap(
-            tenant ->
-                tenant.users.values().stream()
-                    .filter(
-                        user -> user.password().equals(secret) || user.apiKeys().contains(secret))
-                    .filter(user -> !user.disabled())
-                    .findFirst()
-                    .map(user -> tenant.rights(user.roles().stream())));
+        .flatMap(tenant ->
+            tenant.users.values().stream()
+                .filter(user -> user.password().equals(secret) || user.apiKeys().contains(secret))
+                .filter(user -> !user.disabled())
+                .findFirst()
+                .map(user -> tenant.rights(user.roles().stream())));
   }
 
   /** The rights that grants give somebody; empty if that person can't sign in. */
   Optional<Set<String>> rightsOfPerson(String tenantName, Person person) {
     return Optional.ofNullable(tenants.get(tenantName))
         .filter(tenant -> !tenant.blocked.contains(person.username()))
-        .map(
-            tenant ->
-                tenant.rights(
-                    tenant.grants.entrySet().stream()
-                        .filter(grant -> person.is(grant.getKey()))
-                        .map(Map.Entry::getValue)))
+        .map(tenant ->
+            tenant.rights(
+                tenant.grants.entrySet().stream()
+                    .filter(grant -> person.is(grant.getKey()))
+                    .map(Map.Entry::getValue)))
         .filter(rights -> !rights.isEmpty());
   }
 
@@ -155,22 +151,20 @@ final class AccessModel {
    */
   void apply(AccessModel file, Function<String, Tenant> newTenant) {
     hasIssuer |= file.hasIssuer;
-    file.tenants.forEach(
-        (name, wanted) -> {
-          Tenant tenant = tenants.computeIfAbsent(name, newTenant);
-          if (!wanted.prefix.isEmpty()) {
-            tenant.prefix = wanted.prefix;
-          }
-          tenant.grants.putAll(wanted.grants);
-          wanted.users.forEach(
-              (username, listed) -> {
-                User current = tenant.users.getOrDefault(username, User.NEW);
-                tenant.users.put(
-                    username,
-                    current
-                        .withRoles(listed.roles())
-                        .withDisabled(current.disabled() || listed.disabled()));
-              });
-        });
+    file.tenants.forEach((name, wanted) -> {
+      Tenant tenant = tenants.computeIfAbsent(name, newTenant);
+      if (!wanted.prefix.isEmpty()) {
+        tenant.prefix = wanted.prefix;
+      }
+      tenant.grants.putAll(wanted.grants);
+      wanted.users.forEach((username, listed) -> {
+        User current = tenant.users.getOrDefault(username, User.NEW);
+        tenant.users.put(
+            username,
+            current
+                .withRoles(listed.roles())
+                .withDisabled(current.disabled() || listed.disabled()));
+      });
+    });
   }
 }

@@ -84,9 +84,8 @@ public final class BugAgent {
       agent =
           agent
               .type(named(entry.getKey()))
-              .transform(
-                  (builder, type, loader, module, domain) ->
-                      changed(builder, type, entry.getValue()));
+              .transform((builder, type, loader, module, domain) ->
+                  changed(builder, type, entry.getValue()));
     }
     agent.installOn(instrumentation);
     // Loaded now, so that a plant that does not take is known now.
