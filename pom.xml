@@ -1090,11 +1090,11 @@
         </plugins>
       </build>
       <properties>
-        <!-- Records hold arrays on purpose: keys and values are not copied on the hot path.
+        <!-- Records hold arrays on purpose: keys and values are not copied on the hot path. A long template is clearer with a name.
              NullAway need not see the fields set that picocli sets.
              DefaultLocale accepts formats of %s alone, which print numbers alike everywhere.
              One line: javac takes a plugin's flags as one argument, and a line break would end up in a flag. -->
-        <errorprone.flags>-XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.quorate -XepOpt:NullAway:UnannotatedSubPackages=io.quorate.v1,io.quorate.internal.v1,io.quorate.admin.v1 -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.ArgGroup,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Spec</errorprone.flags>
+        <errorprone.flags>-XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:InlineFormatString:OFF -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.quorate -XepOpt:NullAway:UnannotatedSubPackages=io.quorate.v1,io.quorate.internal.v1,io.quorate.admin.v1 -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.ArgGroup,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Spec</errorprone.flags>
       </properties>
     </profile>
     <profile>

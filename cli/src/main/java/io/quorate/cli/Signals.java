@@ -12,7 +12,7 @@ public final class Signals {
    */
   public static void release(Thread hook) {
     try {
-      boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+      var _ = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       // The JVM is shutting down: block until it exits, even if the hook interrupts this thread.
       new Semaphore(0).acquireUninterruptibly();

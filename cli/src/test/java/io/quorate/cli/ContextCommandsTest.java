@@ -181,7 +181,7 @@ class ContextCommandsTest {
   @Test
   void aPortWithoutTlsSaysSo() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           CompletableFuture.runAsync(() -> answerAll(server), Thread.ofPlatform().daemon()::start);
       String authority = "127.0.0.1:" + server.getLocalPort();
       Cli.Result whoami =

@@ -59,7 +59,7 @@ class WatchCommandTest {
 
   @Test
   void showsThePartsOfATransaction() {
-    var unused =
+    var _ =
         gateway.watchEvents(
             "id: g2:9\nevent: change\ndata: {\"group\":\"g2\",\"revision\":9,\"transaction_id\":70,\"parts\":2,\"changes\":[]}\n\n");
     assertThat(cli.run("kv", "watch", "--transactions", "--previous", "--count", "1").out())
@@ -88,7 +88,7 @@ class WatchCommandTest {
 
   @Test
   void showsAWholeTransactionWithItsPosition() {
-    var unused =
+    var _ =
         gateway.watchEvents(
             "id: g1:5,g2:9\nevent: change\ndata: {\"group\":\"g1\",\"revision\":5,\"transaction_id\":70,\"parts\":2,\"changes\":[{\"type\":\"delete\",\"key\":\"b\",\"mod_revision\":9}]}\n\n");
     assertThat(cli.run("kv", "watch", "--atomic", "--count", "1").out())

@@ -12,13 +12,13 @@ abstract class AsyncChain<T> extends CompletableFuture<T> {
   final StepInFlight pending = new StepInFlight();
 
   AsyncChain() {
-    var unused = whenComplete((result, error) -> pending.cancel());
+    var _ = whenComplete((result, error) -> pending.cancel());
   }
 
   /** Continues with a step's result. If the step fails, the chain fails. */
   final <S> void follow(CompletableFuture<S> step, Consumer<S> then) {
     pending.set(step);
-    var unused =
+    var _ =
         step.whenComplete((result, error) -> {
           if (pending.isCancelled()) {
             return;

@@ -281,7 +281,7 @@ public final class AsyncKv {
    */
   public Flow.Publisher<WatchEvent> watch(WatchRequest request) {
     return subscriber -> {
-      var unused = WatchFeed.start(transport, request, subscriber);
+      var _ = WatchFeed.start(transport, request, subscriber);
     };
   }
 

@@ -92,7 +92,7 @@ final class Attempts<T> extends AsyncChain<T> {
   CompletableFuture<T> start() {
     Future<?> deadline =
         Timer.in(Duration.ofNanos(deadlineNanos - System.nanoTime()), this::expire);
-    var unused = whenComplete((result, error) -> deadline.cancel(false));
+    var _ = whenComplete((result, error) -> deadline.cancel(false));
     guarded(this::next);
     return this;
   }

@@ -66,6 +66,6 @@ final class ConflictRetries {
   }
 
   private static void pause(long delayMs) {
-    var unused = Blocking.read(Timer.after(Duration.ofMillis(delayMs)));
+    var _ = Blocking.read(Timer.after(Duration.ofMillis(delayMs)));
   }
 }

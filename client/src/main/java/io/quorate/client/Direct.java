@@ -142,7 +142,7 @@ final class Direct {
     NearestReplica choice = nearest(groupId);
     for (String address : choice.takeDueProbes(replicas, System.nanoTime())) {
       long sentNanos = System.nanoTime();
-      var unused =
+      var _ =
           nodes
               .call(
                   address,

@@ -84,7 +84,7 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   private <Q> void ask(String address, DirectCall<Q, R, T> asked) {
     CompletableFuture<NodeReply<R>> sent =
         direct.nodes().call(address, asked.method(), asked.message(), tokens, remaining());
-    var unused =
+    var _ =
         sent.whenComplete((reply, cancelled) -> {
           // Otherwise calls with a short timeout would keep going to a silent node.
           if (cancelled != null && System.nanoTime() - deadlineNanos >= 0) {

@@ -51,10 +51,10 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
     }
     CompletableFuture<?>[] all =
         whole.parts.stream().map(Part::sent).toArray(CompletableFuture<?>[]::new);
-    var unusedCancel =
+    var _ =
         whole.whenComplete(
             (results, error) -> whole.parts.forEach(part -> part.sent().cancel(true)));
-    var unused =
+    var _ =
         CompletableFuture.allOf(all)
             .whenComplete((done, error) -> whole.guarded(() -> whole.finish(error)));
     return whole;

@@ -88,7 +88,7 @@ final class Download extends InputStream implements Flow.Subscriber<List<ByteBuf
         isAtEnd = true;
       } else {
         unread.addAll(chunk.buffers());
-        var unused = subscription.thenAccept(source -> source.request(1));
+        var _ = subscription.thenAccept(source -> source.request(1));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -102,7 +102,7 @@ final class Download extends InputStream implements Flow.Subscriber<List<ByteBuf
       received.add(END);
       // After the whole body, another call may be using the connection.
       if (!isReceived) {
-        var unused = subscription.thenAccept(Flow.Subscription::cancel);
+        var _ = subscription.thenAccept(Flow.Subscription::cancel);
       }
     }
   }

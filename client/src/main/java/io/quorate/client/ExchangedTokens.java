@@ -53,7 +53,7 @@ final class ExchangedTokens implements TokenSource {
       return exchanged();
     }
     if (clock.instant().isAfter(dueAt)) {
-      var unused = exchanged();
+      var _ = exchanged();
     }
     return CompletableFuture.completedFuture(valid);
   }

@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.queue.QueueName;
@@ -18,7 +17,7 @@ public final class Leadership extends Held {
    * @throws QuorateException with {@link ErrorCode#NOT_A_CANDIDATE} when the term has ended
    */
   public void proclaim(byte[] value) {
-    JsonNode unused = calls.put(calls.path(queue) + "?lease=" + lease().id(), value);
+    var _ = calls.put(calls.path(queue) + "?lease=" + lease().id(), value);
   }
 
   /** Resigns. */

@@ -91,7 +91,7 @@ public final class Lease implements AutoCloseable {
       return;
     }
     long calledNanos = System.nanoTime();
-    var unused =
+    var _ =
         leases
             .keepAlive(id, callTimeout(calledNanos))
             .whenComplete((ttlMs, error) -> {
@@ -151,7 +151,7 @@ public final class Lease implements AutoCloseable {
       return;
     }
     try {
-      var unused = Blocking.write(leases.revoke(id));
+      var _ = Blocking.write(leases.revoke(id));
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.LEASE_NOT_FOUND) {
         throw e;

@@ -61,7 +61,7 @@ public final class Leases {
 
   /** Revokes a lease and deletes its keys. */
   public void revoke(long leaseId) {
-    var unused = Blocking.write(async.revoke(leaseId));
+    var _ = Blocking.write(async.revoke(leaseId));
   }
 
   public LeaseInfo info(long leaseId) {

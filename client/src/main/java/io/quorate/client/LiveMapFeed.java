@@ -54,7 +54,7 @@ final class LiveMapFeed {
   void load() {
     for (int scans = 1; ; scans++) {
       try {
-        var unused = connect();
+        var _ = connect();
         awaitFirstState();
         return;
       } catch (RuntimeException e) {
@@ -83,7 +83,7 @@ final class LiveMapFeed {
   void follow() {
     while (!map.isClosed()) {
       try {
-        var unused =
+        var _ =
             apply(connect().next(WatchFeed.IDLE_TIMEOUT_NANOS).orElseThrow(LiveMapFeed::silence));
       } catch (QuorateException e) {
         recover(e);

@@ -67,7 +67,7 @@ final class NodeCalls {
               new ProbedClient(
                   vertx, httpOptions(vertx, tls, timeouts.connectMs()), timeouts.pingIntervalMs()));
     } catch (RuntimeException | Error e) {
-      var unused = vertx.close();
+      var _ = vertx.close();
       throw e;
     }
   }
@@ -96,11 +96,11 @@ final class NodeCalls {
           Timer.in(
               timeout,
               () -> reply.complete(new Lost<>("no response in time from " + address, true)));
-      var unused = reply.whenComplete((result, error) -> late.cancel(false));
+      var _ = reply.whenComplete((result, error) -> late.cancel(false));
     }
     SocketAddress node = HostPort.parse(address).socketAddress();
     try {
-      var unused =
+      var _ =
           client
               .request(node, method.client())
               .onComplete(
@@ -129,10 +129,10 @@ final class NodeCalls {
     }
     Context context = vertx.getOrCreateContext();
     Received<R> received = new Received<>(address, reply);
-    var unused =
+    var _ =
         reply.whenComplete((result, error) -> {
           if (error != null || result instanceof Lost) {
-            context.runOnContext(ignored -> received.release(request));
+            context.runOnContext(_ -> received.release(request));
           }
         });
     request.exceptionHandler(received::lost);
@@ -207,6 +207,6 @@ final class NodeCalls {
 
   /** Closes the connections and the event loop. */
   void close() {
-    var unused = vertx.close();
+    var _ = vertx.close();
   }
 }

@@ -160,7 +160,7 @@ public final class Operations {
    * transaction's range deletes may cover at most 1,000 keys.
    */
   public Operations deletePrefix(byte[] prefix) {
-    var unused = DeleteRange.ofPrefix(prefix);
+    var _ = DeleteRange.ofPrefix(prefix);
     return add(ClientOperation.deletePrefix(prefix));
   }
 
@@ -173,7 +173,7 @@ public final class Operations {
    * unbounded. A transaction's range deletes may cover at most 1,000 keys.
    */
   public Operations deleteRange(byte[] start, byte[] end) {
-    var unused = DeleteRange.of(start, end);
+    var _ = DeleteRange.of(start, end);
     return add(ClientOperation.deleteRange(start, end));
   }
 

@@ -116,8 +116,7 @@ record QueueCalls(Transport transport, QueueName.Kind kind) {
   /** Leaves the queue; does nothing if the lease is not in it. */
   void leave(QueueName name, Lease lease) {
     try {
-      JsonNode unused =
-          send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), Duration.ZERO);
+      var _ = send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), Duration.ZERO);
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.LOCK_NOT_HELD && e.code() != ErrorCode.NOT_A_CANDIDATE) {
         throw e;

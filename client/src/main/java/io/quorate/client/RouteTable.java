@@ -61,7 +61,7 @@ final class RouteTable {
     HttpCall call = HttpCall.get("/v1/routing");
     HttpCall conditional =
         before.etag().isEmpty() ? call : call.with("If-None-Match", before.etag());
-    var unused =
+    var _ =
         gateway
             .send(conditional, ResponseDecoder.of(response -> answered(response, before)))
             .whenComplete((now, error) -> {

@@ -58,7 +58,7 @@ public final class Scan implements Iterator<KeyValue> {
    */
   public Optional<Instant> asOf() {
     if (position.pageToken() == null) {
-      var unused = hasNext();
+      var _ = hasNext();
     }
     return Optional.ofNullable(asOf);
   }
@@ -69,7 +69,7 @@ public final class Scan implements Iterator<KeyValue> {
    */
   public String position() {
     if (position.pageToken() == null) {
-      var unused = hasNext();
+      var _ = hasNext();
     }
     return watchPosition;
   }

@@ -28,7 +28,7 @@ final class ScanFeed implements Emitter.Source {
     ScanPosition at = position;
     CompletableFuture<Page> page = kv.page(at.request(), at.rows(), at.pageToken());
     fetching.set(page);
-    var unused =
+    var _ =
         page.whenComplete((fetched, error) -> {
           if (error != null) {
             emitter.end(AsyncChain.unwrapped(error));

@@ -43,7 +43,7 @@ final class Timer {
   static CompletableFuture<Boolean> after(Duration delay) {
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     Future<?> timer = in(delay, () -> due.complete(true));
-    var unused = due.whenComplete((result, error) -> timer.cancel(false));
+    var _ = due.whenComplete((result, error) -> timer.cancel(false));
     return due;
   }
 

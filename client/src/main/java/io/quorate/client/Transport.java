@@ -188,7 +188,7 @@ record Transport(
               ? read.apply(response)
               : new Failed<>(failure(server, error, call, untrusted));
         });
-    var unused =
+    var _ =
         tried.whenComplete((result, error) -> {
           if (tried.isCancelled()) {
             // A gateway that hangs shows only in the deadline, which cancels the attempt.

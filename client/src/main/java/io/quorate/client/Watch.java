@@ -41,7 +41,7 @@ public final class Watch implements AutoCloseable {
   /** Blocks until the first stream is open, so that every later change is delivered. */
   static Watch open(Transport transport, WatchRequest request) {
     Watch watch = new Watch();
-    var unused = Blocking.read(WatchFeed.start(transport, request, watch.inbox));
+    var _ = Blocking.read(WatchFeed.start(transport, request, watch.inbox));
     return watch;
   }
 
@@ -73,7 +73,7 @@ public final class Watch implements AutoCloseable {
   private WatchEvent event(Heard next) {
     WatchEvent event = next.event();
     if (event != null) {
-      var unused = inbox.subscription.thenAccept(subscription -> subscription.request(1));
+      var _ = inbox.subscription.thenAccept(subscription -> subscription.request(1));
       return event;
     }
     inbox.heard.add(next); // Later calls throw the same error.
@@ -85,7 +85,7 @@ public final class Watch implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = inbox.subscription.thenAccept(Flow.Subscription::cancel);
+    var _ = inbox.subscription.thenAccept(Flow.Subscription::cancel);
     inbox.onError(ErrorCode.UNAVAILABLE.error("the watch was closed"));
   }
 

@@ -56,7 +56,7 @@ final class WatchConnection implements Flow.Subscriber<List<ByteBuffer>>, AutoCl
 
   @Override
   public void close() {
-    var unused = subscription.thenAccept(Flow.Subscription::cancel);
+    var _ = subscription.thenAccept(Flow.Subscription::cancel);
   }
 
   @Override

@@ -59,7 +59,7 @@ final class WatchFeed implements Emitter.Source {
       Transport transport, WatchRequest request, Flow.Subscriber<? super WatchEvent> subscriber) {
     WatchFeed feed = new WatchFeed(transport, request, subscriber);
     var opening = feed.open();
-    var unused =
+    var _ =
         opening.whenComplete((body, error) -> {
           if (error != null) {
             Emitter.refuse(subscriber, AsyncChain.unwrapped(error));
@@ -114,7 +114,7 @@ final class WatchFeed implements Emitter.Source {
   private void openAgain() {
     var opening = open();
     reconnect.set(opening);
-    var unused =
+    var _ =
         opening.whenComplete((body, error) -> {
           if (error == null) {
             attach(body);

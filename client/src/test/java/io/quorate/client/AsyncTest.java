@@ -40,7 +40,7 @@ class AsyncTest {
     try (ScriptedServer server = new ScriptedServer()) {
       server.thenProblem(412, "precondition_failed");
       CompletableFuture<Throwable> seen = new CompletableFuture<>();
-      var unused =
+      var _ =
           server
               .client()
               .build()
@@ -83,7 +83,7 @@ class AsyncTest {
     try (SilentServer server = new SilentServer("")) {
       CompletableFuture<?> call = server.client().build().async().kv().get("k");
       Socket connection = server.accepted();
-      var unused = call.orTimeout(1, TimeUnit.MILLISECONDS);
+      var _ = call.orTimeout(1, TimeUnit.MILLISECONDS);
       SilentServer.awaitEnd(connection);
       assertThat(call).isCompletedExceptionally();
     }

@@ -107,9 +107,8 @@ final class DeadlineTest {
 
   @Test
   void aCallbackThatBlocksDelaysNoOtherDeadline() throws Exception {
-    var unusedJdkTimer = blocking(new CompletableFuture<>()).orTimeout(1, TimeUnit.MILLISECONDS);
-    var unusedCall =
-        blocking(call((tokens, deadline) -> new CompletableFuture<>(), Effect.NONE, SHORT));
+    var _ = blocking(new CompletableFuture<>()).orTimeout(1, TimeUnit.MILLISECONDS);
+    var _ = blocking(call((tokens, deadline) -> new CompletableFuture<>(), Effect.NONE, SHORT));
 
     assertThat(errorOf(call(silent, Effect.NONE, SHORT)).code())
         .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
@@ -117,7 +116,7 @@ final class DeadlineTest {
 
   private CompletableFuture<String> blocking(CompletableFuture<String> future) {
     Thread test = Thread.currentThread();
-    var unused =
+    var _ =
         future.handle(
             (result, error) -> test.equals(Thread.currentThread()) ? null : endOfTest.join());
     return future;

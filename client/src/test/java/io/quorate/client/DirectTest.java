@@ -137,7 +137,7 @@ class DirectTest {
   void aTransactionGoesToTheGroupWithAllItsKeys() throws Exception {
     Kv kv = open(routing("\"n0\"", "\"n1\"", first, second));
     String key = keyOfShard(1);
-    var unused =
+    var _ =
         kv.commit(
             Transaction.when()
                 .count("{" + key + "}/", Relation.EQUAL, 0)
@@ -295,7 +295,7 @@ class DirectTest {
   /** Those of the nodes here are no daemons. */
   @Test
   void itsThreadsAreDaemonsAndEndWithIt() throws Exception {
-    var unused = openOne();
+    var _ = openOne();
     assertThat(daemons()).isPositive();
     client.close();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);

@@ -100,7 +100,7 @@ final class FakeNode implements AutoCloseable {
     Mood now = mood;
     GrpcServerResponse<Q, R> response = request.response();
     if (now.cuts()) {
-      var unused = request.connection().close();
+      var _ = request.connection().close();
     } else if (now.code() == null) {
       response.end(answer.apply(message));
     } else {

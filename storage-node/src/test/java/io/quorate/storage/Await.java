@@ -19,7 +19,7 @@ public final class Await {
   }
 
   public static void until(BooleanSupplier condition, int seconds) {
-    var unused = value(() -> Optional.of(condition.getAsBoolean()).filter(holds -> holds), seconds);
+    var _ = value(() -> Optional.of(condition.getAsBoolean()).filter(holds -> holds), seconds);
   }
 
   /** Returns the first value that the probe finds. A second look might find none. */

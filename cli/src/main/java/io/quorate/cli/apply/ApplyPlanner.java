@@ -159,7 +159,7 @@ final class ApplyPlanner {
     if (!lines.isEmpty()) {
       Runnable write =
           () -> {
-            var unused = client.admin().call(change.request());
+            var _ = client.admin().call(change.request());
             granted.created(name);
           };
       steps.add(

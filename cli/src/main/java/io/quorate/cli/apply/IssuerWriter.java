@@ -44,7 +44,7 @@ final class IssuerWriter {
   void write(IssuerDifference difference) {
     IssuerDefinition wanted = difference.after();
     if (wanted == null) {
-      var unused = admin.call(new DeleteIssuer(name, etag));
+      var _ = admin.call(new DeleteIssuer(name, etag));
       return;
     }
     for (Batch batch : difference.batches()) {

@@ -26,7 +26,7 @@ final class Verification {
   static AuditChain ofFile(InputStream lines, List<AuditPosition> noted)
       throws IOException, BrokenException {
     AuditChain chain = new AuditChain(noted);
-    boolean unused = read(lines, chain);
+    var _ = read(lines, chain);
     chain.end();
     return chain;
   }

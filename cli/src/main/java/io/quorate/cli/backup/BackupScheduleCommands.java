@@ -63,7 +63,7 @@ final class BackupScheduleCommands {
     @Override
     public Integer call() {
       AdminRequest<Void> request = subject.unschedule();
-      var unused = admin().call(request);
+      var _ = admin().call(request);
       return ExitCode.OK;
     }
   }

@@ -31,7 +31,7 @@ final class BackupTrustCommands {
     public Integer call() {
       Admin admin = admin();
       if (dryRun.isRequested()) {
-        var unused = admin.nodes(); // Fails without a gateway or a session of staff.
+        var _ = admin.nodes(); // Fails without a gateway or a session of staff.
       }
       dryRun.confirm(
           shell,

@@ -135,7 +135,7 @@ public final class BenchCommand extends ResultCommand {
     Connection gateway = connection.open(shell, Audience.DATA);
     QuorateClient client = gateway.client();
     // Reports a wrong address or login before anything is written.
-    var unused = client.auth().whoami();
+    var _ = client.auth().whoami();
     List<String> targets = direct ? storageNodes() : List.of();
     BenchReport.@Nullable Stored stored = noLoad ? null : store(work, client);
     LoadResult result;

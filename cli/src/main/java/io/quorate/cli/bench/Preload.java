@@ -50,7 +50,7 @@ public final class Preload {
     try {
       var senders = new ExecutorCompletionService<Void>(threads);
       for (int i = 0; i < SENDERS; i++) {
-        var unused =
+        var _ =
             senders.submit(() -> {
               sendAll();
               return null;
@@ -64,7 +64,7 @@ public final class Preload {
           ? refusal
           : new IllegalStateException(e.getCause());
     } finally {
-      var unused = threads.shutdownNow();
+      var _ = threads.shutdownNow();
     }
   }
 

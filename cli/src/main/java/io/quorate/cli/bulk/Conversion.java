@@ -94,7 +94,7 @@ final class Conversion {
   static Records ofJson(BulkInput input, boolean isMap, boolean jsonValues, Shell shell)
       throws IOException {
     Conversion conversion = new Conversion(input, shell);
-    boolean unused = JsonRecords.read(input, isMap, jsonValues, conversion::addLine);
+    boolean _ = JsonRecords.read(input, isMap, jsonValues, conversion::addLine);
     conversion.flush();
     return conversion.records();
   }

@@ -259,7 +259,7 @@ public final class ImportCommand extends ResultCommand {
     }
     progress.clear();
     if (replacesEtcd) {
-      var unused = kv.compact(0);
+      var _ = kv.compact(0);
     }
     resumption.complete();
     if (leased == null && records.leased() > 0 && in.format() == InputFormat.ETCD_SNAPSHOT) {

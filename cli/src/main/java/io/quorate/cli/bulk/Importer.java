@@ -76,7 +76,7 @@ final class Importer {
   /** Stops reading, and waits at most that long for the requests in flight. */
   void stop(Duration patience) throws InterruptedException {
     writer.stop();
-    boolean unused = ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   long imported() {

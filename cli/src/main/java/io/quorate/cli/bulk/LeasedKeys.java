@@ -161,7 +161,7 @@ final class LeasedKeys {
     });
     send(sender);
     for (long leaseId : seconds.keySet()) {
-      long unused = grant(leases, leaseId, retryFor);
+      var _ = grant(leases, leaseId, retryFor);
     }
     return expired;
   }

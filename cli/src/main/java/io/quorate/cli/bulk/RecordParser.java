@@ -57,7 +57,7 @@ final class RecordParser {
     while (reader.next()) {
       try {
         if (!reader.blank()) {
-          var unused = parser.parse(reader.buffer(), reader.offset(), reader.length());
+          var _ = parser.parse(reader.buffer(), reader.offset(), reader.length());
         }
       } catch (MalformedJsonException e) {
         throw new CliException(

@@ -316,7 +316,7 @@ public final class ClusterCommand extends CommandGroup {
       @Parameters(paramLabel = "NODE", description = "The node.") String node,
       @Option(names = "--end", description = "End the maintenance, and also a drain.")
           boolean end) {
-    var unused = options.admin().call(new UpdateNode(node, !end));
+    var _ = options.admin().call(new UpdateNode(node, !end));
   }
 
   /** Yields null for an unreachable node, for which only catalog data is known. */

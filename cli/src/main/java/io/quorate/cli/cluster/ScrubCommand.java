@@ -69,7 +69,7 @@ final class ScrubCommand extends ResultCommand {
       return List.of(group);
     }
     if (node != null) {
-      var unused = admin.node(node); // Fails for an unknown node.
+      var _ = admin.node(node); // Fails for an unknown node.
     }
     return admin.groups().stream()
         .filter(info -> info.members().stream().anyMatch(member -> isWanted(member.nodeId())))

@@ -31,7 +31,7 @@ record Context(
 
   Context {
     Objects.requireNonNull(name);
-    Instant unused = expiresAt == null ? null : Instant.parse(expiresAt);
+    var _ = expiresAt == null ? null : Instant.parse(expiresAt);
   }
 
   static Context signedOut(

@@ -61,7 +61,7 @@ public final class ContextCommand extends CommandGroup {
       header = "Make a context the current one.",
       footer = "  quorate context use ops")
   void use(@Parameters(paramLabel = "NAME", description = "The context's name.") String name) {
-    Contexts unused =
+    Contexts _ =
         file().update(contexts -> contexts.using(contexts.require(name, ExitCode.NOT_FOUND)));
     shell.say("using " + name);
     ConnectionOptions.warnIfOverridden(shell, name);
@@ -99,7 +99,7 @@ public final class ContextCommand extends CommandGroup {
                 username)
             .withTokens(tokens);
     String before = file().read().current();
-    Contexts unused = file().update(contexts -> contexts.with(context).using(context));
+    Contexts _ = file().update(contexts -> contexts.with(context).using(context));
     shell.say("using %s, as %s of tenant %s".formatted(context.name(), username, tenant));
     if (tokens.refreshToken() == null) {
       shell.say("This context can't be renewed, and expires within 15 minutes.");

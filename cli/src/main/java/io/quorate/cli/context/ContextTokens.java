@@ -35,13 +35,13 @@ final class ContextTokens implements TokenStore {
   @Override
   public void save(Tokens tokens) {
     known.set(tokens);
-    Contexts unused = file.update(contexts -> contexts.with(context.withTokens(tokens)));
+    Contexts _ = file.update(contexts -> contexts.with(context.withTokens(tokens)));
   }
 
   @Override
   public void clear() {
     known.set(null);
-    Contexts unused = file.update(contexts -> contexts.with(context.withoutTokens()));
+    Contexts _ = file.update(contexts -> contexts.with(context.withoutTokens()));
   }
 
   @Override

@@ -205,7 +205,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
   private void save(Context context, @Nullable String displayName) {
     ContextFile file = new ContextFile(shell.configDirectory());
     String before = file.read().current();
-    Contexts unused = file.update(contexts -> contexts.with(context).using(context));
+    Contexts _ = file.update(contexts -> contexts.with(context).using(context));
     shell.say(
         "signed in to %s as %s of tenant %s; context %s"
             .formatted(

@@ -26,7 +26,7 @@ public record SavedSessions(Shell shell, String url, Path authorities) {
                 Context.defaultName(tenant, url), url, authorities.toString(), tenant, user)
             .withTokens(tokens);
     ContextFile file = new ContextFile(shell.configDirectory());
-    Contexts unused = file.update(contexts -> contexts.with(context).using(context));
+    Contexts _ = file.update(contexts -> contexts.with(context).using(context));
     return connect(new ContextTokens(file, context, shell::say));
   }
 
@@ -35,7 +35,7 @@ public record SavedSessions(Shell shell, String url, Path authorities) {
     ContextFile file = new ContextFile(shell.configDirectory());
     // An update needs a home directory that can be written, which a systemd unit may not have.
     if (file.read().all().stream().anyMatch(context -> url.equals(context.url()))) {
-      Contexts unused =
+      Contexts _ =
           file.update(contexts ->
               new Contexts(
                   contexts.current(),

@@ -20,7 +20,7 @@ public final class WhoamiCommand extends ResultCommand {
     List<String> tenants = who.tenants();
     print(
         who,
-        unused ->
+        _ ->
             "%s of tenant %s (%s)"
                     .formatted(
                         RecordFormatter.user(who.subject(), who.displayName()),

@@ -72,7 +72,7 @@ final class DeliveryBoard implements AutoCloseable {
   }
 
   void update(UnaryOperator<DeliveryRecord> change) {
-    var unused =
+    var _ =
         client()
             .kv()
             .transact(transaction -> {

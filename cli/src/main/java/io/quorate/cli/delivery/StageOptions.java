@@ -76,8 +76,8 @@ public final class StageOptions {
     UsageChecks.check(
         name == null || (!name.isBlank() && name.length() <= MAX_NAME_LENGTH),
         "--instance must have 1 to " + MAX_NAME_LENGTH + " characters");
-    var unusedUrl = HealthProbe.url(check);
-    var unusedKeys = new DeliveryKeys(follow.folder());
+    var _ = HealthProbe.url(check);
+    var _ = new DeliveryKeys(follow.folder());
   }
 
   String name() throws IOException {

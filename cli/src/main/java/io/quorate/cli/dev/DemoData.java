@@ -60,7 +60,7 @@ record DemoData(DevClients clients) {
       for (Map.Entry<String, String> user : tenant.users().entrySet()) {
         if (!users.contains(user.getKey())) {
           List<String> roles = List.of(user.getValue());
-          var unused = owner.identities().createUser(user.getKey(), roles, clients.password());
+          var _ = owner.identities().createUser(user.getKey(), roles, clients.password());
         }
       }
       if (tenant.keys().get(DemoHistory.KEY) instanceof ObjectNode last) {
@@ -68,7 +68,7 @@ record DemoData(DevClients clients) {
       }
       for (Map.Entry<String, JsonNode> key : tenant.keys().entrySet()) {
         if (owner.kv().get(key.getKey()).isEmpty()) {
-          var unused = owner.kv().put(key.getKey(), JSON.writeValueAsBytes(key.getValue()));
+          var _ = owner.kv().put(key.getKey(), JSON.writeValueAsBytes(key.getValue()));
         }
       }
     }

@@ -24,7 +24,7 @@ record DemoHistory(DevClients clients, String tenant) {
 
   /** Continues after the version that the key has. A key with another value stays as it is. */
   void write(QuorateClient owner, ObjectNode last) throws IOException {
-    var unused = owner.admin().setVersionRule(tenant, PREFIX.getBytes(UTF_8), KEPT_VERSIONS);
+    var _ = owner.admin().setVersionRule(tenant, PREFIX.getBytes(UTF_8), KEPT_VERSIONS);
     ObjectNode third = last.deepCopy().put("timeout_ms", 4_000);
     ObjectNode second = third.deepCopy().put("replicas", 4);
     ObjectNode first = second.deepCopy().without("retries");
@@ -35,7 +35,7 @@ record DemoHistory(DevClients clients, String tenant) {
     }
     for (int i = current == null ? 0 : values.indexOf(current) + 1; i < values.size(); i++) {
       try (QuorateClient author = signIn(owner, AUTHORS.get(i))) {
-        var unusedResult = author.kv().put(KEY, values.get(i).getBytes(UTF_8));
+        var _ = author.kv().put(KEY, values.get(i).getBytes(UTF_8));
       }
     }
   }
@@ -45,13 +45,13 @@ record DemoHistory(DevClients clients, String tenant) {
       return clients.signIn(tenant, user);
     }
     if (owner.identities().users().stream().noneMatch(known -> known.username().equals(user))) {
-      var unused = owner.identities().createServiceAccount(user, List.of("writer"));
+      var _ = owner.identities().createServiceAccount(user, List.of("writer"));
     }
     String apiKey =
         Objects.requireNonNull(
             owner.identities().createApiKey("release-pipeline", user, List.of(), "90d").apiKey());
     QuorateClient client = clients.connect();
-    var unused = client.auth().loginWithApiKey(apiKey);
+    var _ = client.auth().loginWithApiKey(apiKey);
     return client;
   }
 }

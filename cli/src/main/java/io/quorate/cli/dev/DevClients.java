@@ -44,7 +44,7 @@ record DevClients(DevLayout layout, Topology topology) {
   QuorateClient signIn(String tenant, String user) throws IOException {
     QuorateClient client = connect();
     try {
-      var unused = client.auth().login(tenant, user, password());
+      var _ = client.auth().login(tenant, user, password());
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.UNAUTHENTICATED && e.code() != ErrorCode.PASSWORD_CHANGE_NEEDED) {
         throw e;
@@ -68,7 +68,7 @@ record DevClients(DevLayout layout, Topology topology) {
     Admin staff = staff();
     if (staff.tenants().stream().noneMatch(tenant -> tenant.name().equals(name))) {
       NewTenant.Owner owner = new NewTenant.Owner(USER, password());
-      var unused = staff.createTenant(new NewTenant(name, shards, List.of(), null, quota, owner));
+      var _ = staff.createTenant(new NewTenant(name, shards, List.of(), null, quota, owner));
     }
   }
 }

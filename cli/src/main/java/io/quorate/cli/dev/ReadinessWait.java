@@ -144,7 +144,7 @@ final class ReadinessWait {
         return List.of();
       }
     }
-    return removed;
+    return List.copyOf(removed);
   }
 
   private HttpResponse<String> get(String address, String path)

@@ -8,7 +8,6 @@ import io.quorate.model.secret.Passwords;
 import io.quorate.model.secret.RandomBytes;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -44,7 +43,7 @@ record Secrets(DevLayout layout) {
       authority.create();
     }
     for (String service : services) {
-      Path unused =
+      var _ =
           authority.issue(
               service.equals(Topology.GATEWAY) ? CertificateKind.GATEWAY : CertificateKind.NODE,
               service,

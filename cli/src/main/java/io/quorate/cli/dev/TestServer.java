@@ -94,7 +94,7 @@ record TestServer(String url, String token, String operatorToken) {
   }
 
   private static String apiKey(Identities tenant, String role) {
-    var unused = tenant.createServiceAccount(USER, List.of(role));
+    var _ = tenant.createServiceAccount(USER, List.of(role));
     return Objects.requireNonNull(tenant.createApiKey(USER, USER, List.of(), "never").apiKey());
   }
 }

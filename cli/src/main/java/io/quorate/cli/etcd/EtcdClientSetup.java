@@ -152,7 +152,7 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     var known =
         emptyIf(ErrorCode.NOT_FOUND, () -> admin.call(new UserRequests.GetUser(user, tenant)));
     if (known.isEmpty()) {
-      var unused = admin.call(new CreateUser(user, roles, null, true, tenant));
+      var _ = admin.call(new CreateUser(user, roles, null, true, tenant));
     } else if (known.get().disabled()) {
       throw CliException.conflict(
           "user %s is disabled; enable it first with `quorate user enable`, or choose another name"
@@ -170,8 +170,7 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     ClientCa signing = ClientCa.parse(Files.readAllBytes(authority.certificateFile())).get(0);
     if (isNew) {
       try {
-        var unused =
-            ConditionalUpdate.retried(() -> add(admin, signing, authority.certificateFile()));
+        var _ = ConditionalUpdate.retried(() -> add(admin, signing, authority.certificateFile()));
       } catch (QuorateException e) {
         // The next attempt would take the authority for one that was removed.
         if (e.code() != ErrorCode.OUTCOME_UNKNOWN) {

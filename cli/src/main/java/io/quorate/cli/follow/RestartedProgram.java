@@ -41,14 +41,14 @@ final class RestartedProgram implements DeliveryTarget {
 
   @Override
   public void checkFirstState(StateSource states) {
-    var unused = variablesOf(states.latest());
+    var _ = variablesOf(states.latest());
   }
 
   @Override
   public void apply(Map<String, byte[]> values) throws IOException, InterruptedException {
     // The caller must not check the old program as if it had the new values.
     while (isStopping() && exitCode().isEmpty()) {
-      var unused = await(Duration.ofMillis(100));
+      var _ = await(Duration.ofMillis(100));
     }
     use(variablesOf(values));
   }

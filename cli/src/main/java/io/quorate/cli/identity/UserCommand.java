@@ -193,7 +193,7 @@ public final class UserCommand extends CommandGroup {
           "a user of an issuer can't be deleted here; use `quorate user disable` or `quorate user enable`");
     }
     if (dryRun.isRequested()) {
-      var unused = user.identities(options).user(user.name); // Fails for an unknown user.
+      var _ = user.identities(options).user(user.name); // Fails for an unknown user.
     }
     dryRun.confirm(
         shell,

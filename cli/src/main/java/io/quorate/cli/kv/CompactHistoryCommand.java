@@ -52,7 +52,7 @@ public final class CompactHistoryCommand extends ResultCommand {
         "--revision must be positive, and excludes --raise");
     Kv kv = client().kv();
     if (dryRun.isRequested()) {
-      var unused = client().auth().whoami(); // Fails without a gateway or a valid session.
+      var _ = client().auth().whoami(); // Fails without a gateway or a valid session.
     }
     dryRun.confirm(
         shell,

@@ -123,7 +123,7 @@ final class RevertCommand extends ResultCommand {
     QuorateClient client = client();
     Admin admin = client.admin();
     // Connecting and signing in must not delay the request that carries an age.
-    var unused = client.auth().whoami();
+    var _ = client.auth().whoami();
     if (confirmation.isSkipped() && !dryRun) {
       return run(admin, before.forRequest(), null);
     }

@@ -94,7 +94,7 @@ record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
   private static void awaitFor(CompletableFuture<?> end, Duration time)
       throws InterruptedException, ExecutionException {
     try {
-      var unused = end.get(time.toNanos() + 1, TimeUnit.NANOSECONDS);
+      var _ = end.get(time.toNanos() + 1, TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       // A keep-alive may have been acknowledged meanwhile.
     }

@@ -120,7 +120,7 @@ record Adoption(Shell shell, MachineFiles files) {
 
   /** Lets the node issue certificates from its next reload or start. */
   void addAuthority(String key, Map<String, String> sharedSettings) throws IOException {
-    var unused = MachineAuthority.parse(files.read(SharedFile.AUTHORITIES.fileName()), key);
+    var _ = MachineAuthority.parse(files.read(SharedFile.AUTHORITIES.fileName()), key);
     Map<String, String> wanted = new TreeMap<>(sharedSettings);
     wanted.put(SharedFile.AUTHORITY_KEY.setting(), SharedFile.AUTHORITY_KEY.fileName());
     String before = files.read(ServerKind.NODE.configuration());

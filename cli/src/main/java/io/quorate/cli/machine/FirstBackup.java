@@ -22,11 +22,10 @@ record FirstBackup(Shell shell, Admin admin) {
   void run() {
     shell.say("Making and testing a first backup...");
     JobInfo made = complete(() -> admin.call(new CreateBackup(Principal.SYSTEM_TENANT)));
-    var unused =
-        complete(() -> admin.call(new TryBackup(made.target().substring("backup/".length()))));
+    var _ = complete(() -> admin.call(new TryBackup(made.target().substring("backup/".length()))));
     if (admin.call(new ListBackupSchedules()).stream()
         .noneMatch(schedule -> schedule.tenant().equals(Principal.SYSTEM_TENANT))) {
-      var unusedSchedule =
+      var _ =
           admin.call(
               new ScheduleBackups(
                   Principal.SYSTEM_TENANT, "0 3 * * *", null, 7, null, null, null, true));

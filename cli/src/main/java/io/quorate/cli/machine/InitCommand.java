@@ -288,7 +288,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     JobInfo job = Rebuild.begun(admin).orElse(null);
     if (job == null) {
       if (acceptsBackup) {
-        var unused = admin.call(new AcceptBackup(planned.orElseThrow().backup()));
+        var _ = admin.call(new AcceptBackup(planned.orElseThrow().backup()));
       }
       job =
           admin.call(
@@ -346,7 +346,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     SavedSessions sessions = new SavedSessions(shell, machine.url(), files.authorities());
     String password = PrivateFiles.readSecret(files.path(FirstMachine.PASSWORD));
     if (user.equals(ADMIN)) {
-      var unused = sessions.signIn("default", ADMIN, password);
+      var _ = sessions.signIn("default", ADMIN, password);
     }
     try {
       return sessions.signIn(Principal.SYSTEM_TENANT, user, password).admin();
@@ -354,7 +354,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
       if (e.code() != ErrorCode.UNAUTHENTICATED || user.equals(ADMIN)) {
         throw e;
       }
-      var unused =
+      var _ =
           sessions
               .signIn(Principal.SYSTEM_TENANT, ADMIN, password)
               .admin()

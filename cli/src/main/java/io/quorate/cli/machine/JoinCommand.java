@@ -134,7 +134,7 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
     ServerUnits units = new ServerUnits(files, state.machine());
     units.start();
     units.awaitAll();
-    var unused = MachineClient.of(files, state).status();
+    var _ = MachineClient.of(files, state).status();
     shell.say(
         "This machine is already set up as %s, and serves. No option was applied."
             .formatted(state.machine().name()));
@@ -275,7 +275,7 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
       files.write(ServerConfigs.JOIN_TOKEN, reply.getJoinToken() + "\n");
       if (state.origin() == Origin.JOIN && shared.containsSettings("backup.s3.bucket")) {
         shell.say("Checking the backup store...");
-        var unused = new Preflight(shell, files).readStore(shared);
+        var _ = new Preflight(shell, files).readStore(shared);
       }
     }
     return reply;

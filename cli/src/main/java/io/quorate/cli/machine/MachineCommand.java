@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {MoveCommand.class, RenewCommand.class, RotationCommand.Expel.class},
     footer = {"  quorate machine token", "  quorate machine list"})
 public final class MachineCommand extends CommandGroup {
-  private enum MachineRole {
+  enum MachineRole {
     BOTH,
     NODE,
     GATEWAY

@@ -54,7 +54,7 @@ record MachineMove(
         && !new ConfiguredAddresses(files, state.machine()).haveMoved()) {
       return state;
     }
-    var unused = new MachineMove(shell, files, state, current, List.of(), false).run();
+    var _ = new MachineMove(shell, files, state, current, List.of(), false).run();
     return MachineState.require(files);
   }
 
@@ -208,7 +208,7 @@ record MachineMove(
       if (to.has(ServerKind.NODE)) {
         moved.issueCertificates();
       } else {
-        var unused = fetchCertificates(MachineClient.of(files, state));
+        var _ = fetchCertificates(MachineClient.of(files, state));
       }
     } catch (IOException | RuntimeException e) {
       for (ServerKind server : running) {
@@ -267,7 +267,7 @@ record MachineMove(
   private static boolean isAddressFree(MachineClient client)
       throws IOException, InterruptedException {
     try {
-      var unused = client.call(MachineClient.request(MachineRequest.Action.CHECK_MOVE));
+      var _ = client.call(MachineClient.request(MachineRequest.Action.CHECK_MOVE));
       return true;
     } catch (CliException e) {
       if (e.exitCode() != ExitCode.CONFLICT) {
@@ -282,7 +282,7 @@ record MachineMove(
     MachineClient client = MachineClient.of(files, withRespondingGatewayFirst(state));
     if (!others.isEmpty()) {
       // If the address stays taken, the request below reports that.
-      var unused = Poll.until(QUORUM_WAIT, () -> isAddressFree(client));
+      var _ = Poll.until(QUORUM_WAIT, () -> isAddressFree(client));
     }
     MachineReply cluster = fetchCertificates(client);
     state.knowing(cluster).save(files);

@@ -90,7 +90,7 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
     }
     units.await(ServerKind.NODE, () -> canRejoin(admin.get()));
     if (!units.isReady(ServerKind.NODE)) {
-      var unused = admin.get().call(new RejoinNode(name, false, null, null));
+      var _ = admin.get().call(new RejoinNode(name, false, null, null));
       awaitReplicas();
     }
   }
@@ -123,7 +123,7 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
    */
   private boolean canRejoin(Admin admin) {
     try {
-      var unused = admin.call(new RejoinNode(state.machine().name(), true, null, null));
+      var _ = admin.call(new RejoinNode(state.machine().name(), true, null, null));
       return true;
     } catch (QuorateException e) {
       if (ExitCode.of(e.code()) == ExitCode.NOT_ALLOWED) {

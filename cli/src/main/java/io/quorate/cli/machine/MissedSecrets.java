@@ -36,7 +36,7 @@ record MissedSecrets(Shell shell, MachineFiles files, MachineState state) {
     try {
       Machine registered =
           at(client.call(MachineClient.request(MachineRequest.Action.CHECK_MOVE)).getRegistered());
-      var unused =
+      var _ =
           new SecretsInstall(files, state.movedTo(registered, state.gateways()))
               .catchUp(client.status());
     } catch (CliException e) {

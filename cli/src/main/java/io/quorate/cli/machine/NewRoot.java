@@ -35,7 +35,7 @@ record NewRoot(MachineFiles files, Path recoveryFile) {
             .setTimeMs(System.currentTimeMillis())
             .setDataGroups(Integer.parseInt(shared.getSettingsOrDefault("bootstrap.groups", "4")))
             .build();
-    var unused = RecoveryFile.of(planned).withRoot(root).write(recoveryFile);
+    var _ = RecoveryFile.of(planned).withRoot(root).write(recoveryFile);
     deleteEarlier();
     files.writePrivate(NOTE, recoveryFile.toAbsolutePath().toString());
   }

@@ -144,7 +144,7 @@ record NewSecrets(SharedConfiguration shared, NewAuthority authority, MachineSec
         List<String> hosts = new ArrayList<>(List.of(HostPort.parse(address).host()));
         hosts.addAll(machine.getHostsList());
         hosts.addAll(isNode ? List.of() : FirstMachine.gatewayHosts(shared));
-        var unused = authority.issuer().check(kind, machine.getName(), hosts);
+        var _ = authority.issuer().check(kind, machine.getName(), hosts);
       }
     }
   }

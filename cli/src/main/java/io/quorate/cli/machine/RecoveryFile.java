@@ -102,7 +102,7 @@ record RecoveryFile(
     }
     RecoveryFile written =
         (root.isPresent() ? of(reply).withRoot(root.get()) : of(reply)).write(file);
-    var unused =
+    var _ =
         client.call(
             MachineClient.request(MachineRequest.Action.CONFIRM_EXPORT)
                 .setRecoveryFingerprint(reply.getRecoveryFingerprint()));

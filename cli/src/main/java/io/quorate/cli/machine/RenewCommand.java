@@ -62,8 +62,7 @@ final class RenewCommand extends ShellCommand implements Callable<Integer> {
       ServerCertificates certificates = new ServerCertificates(files, state.machine());
       certificates.completeReplacements();
       if (!isOffline) {
-        var unused =
-            new SecretsInstall(files, state).catchUp(MachineClient.of(files, state).status());
+        var _ = new SecretsInstall(files, state).catchUp(MachineClient.of(files, state).status());
       }
       boolean renews = isOffline || force || certificates.areDue(Instant.now());
       if (isOffline) {

@@ -86,7 +86,7 @@ final class RotationProgress {
     }
     if (SecretsInstall.isPending(reply, state)) {
       try (MachineFiles files = MachineFiles.open()) {
-        var unused = new SecretsInstall(files, state).catchUp(reply);
+        var _ = new SecretsInstall(files, state).catchUp(reply);
       }
     } else if (!status.getRunning()) {
       return Optional.of(finish(status));
@@ -128,7 +128,7 @@ final class RotationProgress {
     if (!options.areClientsReady) {
       distribute();
     }
-    var unused =
+    var _ =
         client()
             .call(
                 MachineClient.request(MachineRequest.Action.CONFIRM_CLIENTS)
@@ -182,7 +182,7 @@ final class RotationProgress {
     MachineClient verified = new MachineClient(ClusterTrust.asServers(authorities), state);
     try (MachineFiles files = MachineFiles.open()) {
       if (recoveryFile.isPresent()) {
-        var unused = RecoveryFile.save(recoveryFile.get(), true, verified, files);
+        var _ = RecoveryFile.save(recoveryFile.get(), true, verified, files);
       }
       MachineReply last =
           verified.call(

@@ -62,7 +62,7 @@ record RotationRequest(
             .setPasswordHash(password.isEmpty() ? "" : Passwords.hash(password))
             .setMachineTimeoutMs(options.machineTimeout.toMillis());
     secrets.addTo(plan, remaining);
-    var unused = admin.call(request(plan.build(), true));
+    var _ = admin.call(request(plan.build(), true));
     options.dryRun.confirm(
         shell,
         options.confirmation,
@@ -82,7 +82,7 @@ record RotationRequest(
             changesRoot);
     RecoveryFile next = RecoveryFile.of(export).withFiles(secrets.finalFiles());
     begun.stage(authority.root().isPresent() ? next.withRoot(authority.root().get()) : next, files);
-    unused = admin.call(request(plan.build(), false));
+    var _ = admin.call(request(plan.build(), false));
     return begun;
   }
 

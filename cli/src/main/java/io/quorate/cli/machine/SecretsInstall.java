@@ -100,7 +100,7 @@ record SecretsInstall(MachineFiles files, MachineState state) {
   static void requireKeyFile(SharedFile file, Map<SharedFile, String> keys) {
     try {
       if (keys.containsKey(file)) {
-        var unused = MasterKeys.parse(keys.get(file));
+        var _ = MasterKeys.parse(keys.get(file));
       }
     } catch (SealedException e) {
       throw new CliException(
@@ -142,7 +142,7 @@ record SecretsInstall(MachineFiles files, MachineState state) {
     ServerCertificates certificates = new ServerCertificates(files, state.machine());
     certificates.completeReplacements();
     if (!hasCertificatesOf(wanted.issuer(), certificates)) {
-      var unused =
+      var _ =
           certificates.fetch(
               MachineClient.of(files, known),
               MachineClient.request(MachineRequest.Action.RENEW).setIssuerPin(wanted.issuer()),

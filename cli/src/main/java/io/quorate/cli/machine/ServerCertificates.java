@@ -93,7 +93,7 @@ record ServerCertificates(MachineFiles files, Machine machine) {
 
   /** Fails if clients would reject the certificate that {@link #issue} makes. */
   void check(ServerKind server, MachineAuthority authority, List<String> furtherHosts) {
-    var unused = authority.check(server.kind, machine.name(), hosts(server, furtherHosts));
+    var _ = authority.check(server.kind, machine.name(), hosts(server, furtherHosts));
   }
 
   private List<String> hosts(ServerKind server, List<String> furtherHosts) {

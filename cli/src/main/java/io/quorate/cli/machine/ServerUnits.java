@@ -82,7 +82,7 @@ final class ServerUnits {
 
   /** A server's report of its readiness, or why there is none. */
   String readiness(ServerKind server) throws IOException, InterruptedException {
-    var unused = isReady(server);
+    var _ = isReady(server);
     return lastReadiness;
   }
 

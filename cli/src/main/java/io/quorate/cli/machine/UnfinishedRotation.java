@@ -72,7 +72,7 @@ record UnfinishedRotation(
   void stage(RecoveryFile next, MachineFiles files) throws IOException {
     files.writePrivate(FILE, VersionedJson.format(this));
     Files.deleteIfExists(staged());
-    var unused = next.write(staged());
+    var _ = next.write(staged());
   }
 
   /** Puts the staged files in place, once the job has begun. It can be repeated. */

@@ -24,7 +24,7 @@ public final class NodeRemoval {
 
   public static void run(Shell shell, Admin admin, String node) {
     boolean hasMachine = hasMachine(admin, node);
-    var unused = admin.call(new RemoveNode(node));
+    var _ = admin.call(new RemoveNode(node));
     shell.say(node + " is removed" + (hasMachine ? ". " + ERASE_MACHINE : ""));
   }
 

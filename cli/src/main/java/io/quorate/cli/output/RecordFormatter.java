@@ -114,20 +114,19 @@ public final class RecordFormatter {
   /** Returns the result of one transaction operation in the API's JSON format. */
   public static JsonNode json(Step step) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    if (step instanceof Got got) {
-      return got.item().map(RecordFormatter::json).orElseGet(JsonNodeFactory.instance::nullNode);
-    } else if (step instanceof Deleted deleted) {
-      return json.put("deleted", deleted.count());
-    } else if (step instanceof Counted counted) {
-      return written(json.put("value", counted.count()), counted.write());
-    } else if (step instanceof TransactionResult.Rows rows) {
-      json.putArray("items").addAll(rows.items().stream().map(RecordFormatter::json).toList());
-      json.put("count", rows.count()).put("more", rows.more());
-      rows.digest().ifPresent(digest -> json.put("digest", RangeDigest.text(digest)));
-      return json;
-    } else {
-      return written(json, ((Wrote) step).write());
-    }
+    return switch (step) {
+      case Got got ->
+          got.item().map(RecordFormatter::json).orElseGet(JsonNodeFactory.instance::nullNode);
+      case Deleted deleted -> json.put("deleted", deleted.count());
+      case Counted counted -> written(json.put("value", counted.count()), counted.write());
+      case TransactionResult.Rows rows -> {
+        json.putArray("items").addAll(rows.items().stream().map(RecordFormatter::json).toList());
+        json.put("count", rows.count()).put("more", rows.more());
+        rows.digest().ifPresent(digest -> json.put("digest", RangeDigest.text(digest)));
+        yield json;
+      }
+      default -> written(json, ((Wrote) step).write());
+    };
   }
 
   private static ObjectNode written(ObjectNode json, WriteResult write) {

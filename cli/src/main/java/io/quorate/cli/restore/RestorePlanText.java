@@ -35,7 +35,7 @@ final class RestorePlanText {
     // The backup has a member of that name.
     planned.set("restored_tenants", planned.remove("tenants"));
     result.setAll(planned);
-    options.print(result, unused -> text(plan, found) + consequences);
+    options.print(result, _ -> text(plan, found) + consequences);
   }
 
   /** The lines about the changed keys and about possible damage, each after a line break. */

@@ -111,8 +111,8 @@ final class CreateCommand extends ResultCommand {
 
   private void createForEtcd(NewTenant tenant) throws IOException {
     ConnectionOptions.Connection staff = connect(ConnectionOptions.Audience.STAFF);
-    var unusedAccess = new EtcdClientSetup(staff, null).requirePort();
-    var unusedTenant = staff.client().admin().createTenant(tenant);
+    var _ = new EtcdClientSetup(staff, null).requirePort();
+    var _ = staff.client().admin().createTenant(tenant);
     shell.say(
         "made %1$s; to give it further clients: quorate etcd client USER --tenant %1$s"
             .formatted(name));

@@ -40,7 +40,7 @@ public final class QuotaCommand extends CommandGroup {
     if (rates != null) {
       json.set("rates", ApiJson.MAPPER.valueToTree(rates));
     }
-    options.print(json, unused -> Quantities.text(usage) + RateOptions.text(rates));
+    options.print(json, _ -> Quantities.text(usage) + RateOptions.text(rates));
   }
 
   @Command(

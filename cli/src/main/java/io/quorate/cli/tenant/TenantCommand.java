@@ -205,7 +205,7 @@ public final class TenantCommand extends CommandGroup {
           String grace) {
     Admin admin = options.admin();
     if (dryRun.isRequested()) {
-      var unused = admin.tenant(tenant.name); // Fails for an unknown tenant.
+      var _ = admin.tenant(tenant.name); // Fails for an unknown tenant.
     }
     dryRun.confirm(
         shell,

@@ -90,30 +90,34 @@ final class TxnReport {
   }
 
   private static String outcome(String name, Step step) {
-    if (step instanceof Got got) {
-      return got.item()
-          .map(item ->
-              item.value() == null ? "there" : RecordFormatter.shortText(item.requireValue()))
-          .orElse("absent");
-    } else if (step instanceof Deleted deleted) {
-      return name.equals("delete")
-          ? deleted.count() == 0 ? "absent" : "deleted"
-          : "deleted " + deleted.count() + (deleted.count() == 1 ? " key" : " keys");
-    } else if (step instanceof Counted counted) {
-      return Long.toString(counted.count());
-    } else if (step instanceof TransactionResult.Rows rows) {
-      StringBuilder text = new StringBuilder(rows.count() + (rows.count() == 1 ? " key" : " keys"));
-      rows.digest().ifPresent(digest -> text.append(", digest ").append(RangeDigest.text(digest)));
-      for (KeyValue item : rows.items()) {
-        text.append("\n  ").append(RecordFormatter.shortText(item.key()));
-        text.append(
-            item.value() == null ? "" : ": " + RecordFormatter.shortText(item.requireValue()));
+    return switch (step) {
+      case Got got ->
+          got.item()
+              .map(item ->
+                  item.value() == null ? "there" : RecordFormatter.shortText(item.requireValue()))
+              .orElse("absent");
+      case Deleted deleted ->
+          name.equals("delete")
+              ? deleted.count() == 0 ? "absent" : "deleted"
+              : "deleted " + deleted.count() + (deleted.count() == 1 ? " key" : " keys");
+      case Counted counted -> Long.toString(counted.count());
+      case TransactionResult.Rows rows -> {
+        StringBuilder text =
+            new StringBuilder(rows.count() + (rows.count() == 1 ? " key" : " keys"));
+        rows.digest()
+            .ifPresent(digest -> text.append(", digest ").append(RangeDigest.text(digest)));
+        for (KeyValue item : rows.items()) {
+          text.append("\n  ").append(RecordFormatter.shortText(item.key()));
+          text.append(
+              item.value() == null ? "" : ": " + RecordFormatter.shortText(item.requireValue()));
+        }
+        yield text.toString();
       }
-      return text.toString();
-    } else {
-      WriteResult write = ((Wrote) step).write();
-      return write.created() ? "created" : "updated, version " + write.version();
-    }
+      default -> {
+        WriteResult write = ((Wrote) step).write();
+        yield write.created() ? "created" : "updated, version " + write.version();
+      }
+    };
   }
 
   private static String target(JsonNode operation) {

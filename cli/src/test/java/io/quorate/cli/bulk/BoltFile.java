@@ -44,7 +44,7 @@ final class BoltFile {
           24 + 16 * i, leaf(count, 0, new byte[17], j -> record(key.apply(first + j), first + j)));
     }
     byte[] head = bytes(16).putLong(append(branch)).array();
-    long root = leaf(1, 1, bucket.getBytes(StandardCharsets.US_ASCII), unused -> head);
+    long root = leaf(1, 1, bucket.getBytes(StandardCharsets.US_ASCII), _ -> head);
     ByteBuffer meta = bytes(PAGE_BYTES);
     meta.putInt(16, 0xED0CDAED)
         .putInt(20, 2)

@@ -94,7 +94,7 @@ final class TlsErrorsTest {
             .ca(issuer.certificateFile())
             .tokens(TokenStore.of(Tokens.of("token-default")))
             .build()) {
-      var unused = client.kv().put("a", new byte[1]);
+      var _ = client.kv().put("a", new byte[1]);
     }
   }
 

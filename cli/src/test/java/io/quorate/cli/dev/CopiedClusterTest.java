@@ -61,7 +61,7 @@ class CopiedClusterTest {
   void aCopyDoesNotTakeTheOriginalsProcessesForItsOwn() throws Exception {
     Path original = start("original");
     Path copy = copy(original, "copy");
-    DevCluster copied = new DevCluster(new DevLayout(copy), ignored -> {});
+    DevCluster copied = new DevCluster(new DevLayout(copy), _ -> {});
     assertThat(copied.running()).isEqualTo(RunningCluster.NOTHING);
     assertThat(copied.stop()).isFalse();
     assertThat(clusters.get(0).running().processes().values())
@@ -75,10 +75,10 @@ class CopiedClusterTest {
     Path launcher = parent.resolve("launcher");
     Files.writeString(launcher, "#!/bin/sh\nexec sleep 100\n");
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-    DevCluster cluster = new DevCluster(layout, ignored -> {});
+    DevCluster cluster = new DevCluster(layout, _ -> {});
     clusters.add(cluster);
     try (Readyz readyz = new Readyz(directory, 0)) {
-      var unused =
+      var _ =
           cluster.start(
               new DevCluster.Wishes(2, 1, 0, false, null, false),
               new ProcessStarter(layout, launcher, parent),

@@ -137,7 +137,7 @@ class DevClusterTest {
                 try {
                   cluster().stop(List.of("n2"));
                 } finally {
-                  boolean unused = Thread.interrupted();
+                  var _ = Thread.interrupted();
                 }
               })
           .isInstanceOf(InterruptedException.class);
@@ -233,7 +233,7 @@ class DevClusterTest {
 
   private void start(ProcessStarter starter, DevCluster.Wishes wishes)
       throws IOException, InterruptedException {
-    var unused = cluster().start(wishes, starter, null, PATIENCE);
+    var _ = cluster().start(wishes, starter, null, PATIENCE);
   }
 
   private ProcessStarter starter(String script) throws IOException {

@@ -36,7 +36,7 @@ final class FakeQueues {
       return;
     }
     boolean isLock = name.startsWith("/v1/locks/");
-    List<Candidate> queue = queues.computeIfAbsent(name, ignored -> new ArrayList<>());
+    List<Candidate> queue = queues.computeIfAbsent(name, _ -> new ArrayList<>());
     queue.removeIf(place -> !leases.has(place.lease()));
     switch (exchange.getRequestMethod()) {
       case "POST" -> FakeGateway.json(exchange, take(queue, target, body, isLock).toString());

@@ -42,7 +42,7 @@ final class NewRootTest {
     NewRoot repeated = new NewRoot(files, second);
     assertThat(repeated.choose().certificate()).isEqualTo(root.certificate());
 
-    var unused = exported.withRoot(repeated.saved().orElseThrow()).write(second);
+    var _ = exported.withRoot(repeated.saved().orElseThrow()).write(second);
     repeated.finish();
 
     assertThat(first).doesNotExist();
@@ -51,7 +51,7 @@ final class NewRootTest {
 
   @Test
   void aFileKeepsItsRootWhenItIsSavedAgain() throws IOException {
-    var unused = exported.write(first);
+    var _ = exported.write(first);
     new NewRoot(files, first).finish();
 
     assertThat(RecoveryFile.read(first).clusterId()).isEqualTo("c");
@@ -76,7 +76,7 @@ final class NewRootTest {
 
   @Test
   void anotherClusterNeverGetsTheRootOfAFinishedOne() throws IOException {
-    var unused = exported.write(first);
+    var _ = exported.write(first);
 
     assertThat(new NewRoot(files, first).choose().certificate()).isNotEqualTo(root.certificate());
     assertThatThrownBy(() -> RecoveryFile.requireWritable(first, ClusterOptions.newSecrets(root)))

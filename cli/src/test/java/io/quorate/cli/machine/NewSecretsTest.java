@@ -209,7 +209,7 @@ final class NewSecretsTest {
     MachineState state =
         new MachineState(
             1, MachineState.Origin.JOIN, MachineState.Stage.DONE, MACHINE, key, "", "c", List.of());
-    var unused =
+    var _ =
         new SecretsInstall(files, state)
             .verified(status.build(), InstalledSecrets.read(files, "c"));
   }

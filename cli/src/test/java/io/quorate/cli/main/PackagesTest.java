@@ -49,7 +49,7 @@ class PackagesTest {
     try (Stream<Path> files = Files.walk(SOURCES)) {
       for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
         String name = SOURCES.relativize(file.getParent()).toString().replace('/', '.');
-        Set<String> imported = all.computeIfAbsent(name, ignored -> new TreeSet<>());
+        Set<String> imported = all.computeIfAbsent(name, _ -> new TreeSet<>());
         IMPORT.matcher(Files.readString(file)).results().forEach(i -> imported.add(i.group(1)));
         imported.remove(name);
       }

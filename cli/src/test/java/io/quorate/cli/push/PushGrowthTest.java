@@ -29,7 +29,7 @@ class PushGrowthTest {
 
   @Test
   void tenTimesTheFilesCostTenTimesAsMuch() throws IOException {
-    var unused = push(500);
+    var _ = push(500);
     Cost small = push(1_000);
     Cost large = push(10_000);
     System.out.println(small + "\n" + large);

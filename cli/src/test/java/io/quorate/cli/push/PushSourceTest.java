@@ -9,6 +9,7 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.op.Limits;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ class PushSourceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void filesOfWindowsGiveTheSameKeys(String encoding) throws IOException {
+  void filesOfWindowsGiveTheSameKeys(Charset encoding) throws IOException {
     Map<String, String> files =
         Map.of(
             "a.env",

@@ -57,7 +57,7 @@ record BeanCopy(ConfigurationPropertyName prefix, Object bean, Object copy) {
         }
       }
     }
-    return copies;
+    return List.copyOf(copies);
   }
 
   /** A copy fails with any properties if, for example, a setter needs an injected field. */

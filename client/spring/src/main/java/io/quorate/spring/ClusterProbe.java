@@ -38,7 +38,7 @@ final class ClusterProbe {
       details.put("stale", problems);
     }
     try {
-      var unused = client.kv().scan(scan).hasNext();
+      var _ = client.kv().scan(scan).hasNext();
     } catch (QuorateException e) {
       status = isRequired ? "DOWN" : "STALE";
       details.put("error", e.detail());

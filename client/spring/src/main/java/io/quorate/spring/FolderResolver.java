@@ -88,7 +88,7 @@ final class FolderResolver implements ConfigDataLocationResolver<FolderResource>
               context.getParent(),
               folder));
     }
-    return resources;
+    return List.copyOf(resources);
   }
 
   private void requireOneConnection(String prefix, QuorateProperties properties) {

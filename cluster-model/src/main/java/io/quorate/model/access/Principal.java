@@ -97,13 +97,11 @@ public record Principal(
 
   /** Whether one of the caller's roles grants the permission. */
   public boolean has(Permission permission) {
-    if (permission == Permission.DATA_READ) {
-      return !data.read().isEmpty();
-    } else if (permission == Permission.DATA_WRITE) {
-      return !data.write().isEmpty();
-    } else if (permission == Permission.DATA_USE) {
-      return !data.read().isEmpty() || !data.write().isEmpty();
-    }
-    return permission.isOf(roles);
+    return switch (permission) {
+      case Permission.DATA_READ -> !data.read().isEmpty();
+      case Permission.DATA_WRITE -> !data.write().isEmpty();
+      case Permission.DATA_USE -> !data.read().isEmpty() || !data.write().isEmpty();
+      default -> permission.isOf(roles);
+    };
   }
 }

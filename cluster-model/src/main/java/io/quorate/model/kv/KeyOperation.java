@@ -124,7 +124,7 @@ public sealed interface KeyOperation {
   record Update(TxnStep.OnKey step, Condition condition) implements Write {
     public Update {
       // An invalid condition must be rejected before any other write of a batch is sent.
-      var unused = compares(step.key(), condition);
+      var _ = compares(step.key(), condition);
     }
 
     @Override

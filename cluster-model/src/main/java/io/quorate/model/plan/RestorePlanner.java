@@ -58,7 +58,7 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
       return planned("new_cluster", null, null);
     }
     String source = Objects.requireNonNullElse(request.source(), backup.tenant());
-    int unused = RestoreChecks.shardsOf(source, backup);
+    var _ = RestoreChecks.shardsOf(source, backup);
     if (isStaff && catalog.getTenantsList().stream().anyMatch(t -> t.getName().equals(into))) {
       throw ErrorCode.CONFLICT.error(
           "a tenant with the name " + into + " exists; choose another name");

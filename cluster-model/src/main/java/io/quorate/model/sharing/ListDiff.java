@@ -23,6 +23,7 @@ public record ListDiff<T>(
     return diff;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Unchanged elements are the same objects.
   private void compare(Object[] old, Object[] now) {
     int oldEnd = old.length;
     int nowEnd = now.length;

@@ -41,7 +41,7 @@ public final class WatchResponses {
           response = WatchResponse.newBuilder();
           bytes = 0;
         }
-        var unused = add(next, response);
+        var _ = add(next, response);
         bytes += OVERHEAD_BYTES;
       }
       WatchTransaction.Builder transaction = null;

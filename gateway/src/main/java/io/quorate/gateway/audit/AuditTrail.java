@@ -62,7 +62,7 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
    * response does not wait for the line, since the catalog may be down.
    */
   public void rejected(Actor actor, String action, String target, Throwable reason) {
-    var unused =
+    var _ =
         conclude(
             AuditEvent.newBuilder()
                 .setActor(actor)

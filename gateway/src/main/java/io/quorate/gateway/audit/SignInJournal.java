@@ -98,7 +98,7 @@ public final class SignInJournal {
 
   private void writeLater() {
     isWaiting = true;
-    vertx.setTimer(pauseMs, ignored -> write());
+    vertx.setTimer(pauseMs, _ -> write());
   }
 
   private void write() {

@@ -154,7 +154,7 @@ public final class BearerApiKeys implements Authenticator {
 
     void refresh(String key) {
       if (ageMs() >= READ_EVERY_MS) {
-        var unused = read(() -> verify(key, origin).onFailure(this::warn));
+        var _ = read(() -> verify(key, origin).onFailure(this::warn));
       }
     }
 

@@ -120,7 +120,7 @@ final class CachedSession extends CachedCredential<SessionRecord> implements Cal
     checkedAtMs = source.clock().millis();
     if (ageMs >= READ_EVERY_MS
         || (source.needsExtension(value()) && (!hasFailed() || ageMs >= RETRY_MS))) {
-      var unused = read(() -> fetch(true));
+      var _ = read(() -> fetch(true));
     }
     return Future.succeededFuture();
   }
@@ -137,7 +137,7 @@ final class CachedSession extends CachedCredential<SessionRecord> implements Cal
     if (hasEnded || source.verifier().isRevoked(name.id(), Integer.MAX_VALUE - 1)) {
       throw SessionTokens.refusal();
     }
-    var unused = refresh();
+    var _ = refresh();
     if (hasFailed() && isOutdated()) {
       throw ErrorCode.UNAVAILABLE.error("the session can't be read from the catalog; retry later");
     }

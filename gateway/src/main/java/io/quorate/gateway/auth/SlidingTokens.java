@@ -48,7 +48,7 @@ public final class SlidingTokens {
         SignedToken.parse(text, TokenVerifier.MAX_LENGTH)
             .filter(parsed -> parsed.claims().containsKey(SessionTokens.SLIDING));
     if (token.isEmpty()) {
-      var unused = plain.current();
+      var _ = plain.current();
       verified.put(key, plain);
       return Future.succeededFuture(plain);
     }

@@ -42,7 +42,7 @@ final class GroupBatchers {
   }
 
   private Group group(String groupId) {
-    return groups.computeIfAbsent(groupId, ignored -> new Group());
+    return groups.computeIfAbsent(groupId, _ -> new Group());
   }
 
   GroupLeader leader(GroupRoute route) {
@@ -71,7 +71,7 @@ final class GroupBatchers {
         (GroupBatcher<O, R>)
             group.batchers.computeIfAbsent(
                 isCommon ? type : new GroupSharing.Flow(type, pending.tenantId),
-                ignored ->
+                _ ->
                     new GroupBatcher<>(
                         route,
                         type,

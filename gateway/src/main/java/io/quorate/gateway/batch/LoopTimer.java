@@ -65,18 +65,18 @@ public interface LoopTimer {
 
       @Override
       public void soon(Runnable task) {
-        context.runOnContext(ignored -> task.run());
+        context.runOnContext(_ -> task.run());
       }
 
       @Override
       public void schedule(long delayMs, Runnable task) {
-        vertx.setTimer(Math.max(1, delayMs), ignored -> task.run());
+        vertx.setTimer(Math.max(1, delayMs), _ -> task.run());
       }
 
       @Override
       public void scheduleNanos(long delayNanos, Runnable task) {
         // Vert.x has no timers below a millisecond.
-        var unused =
+        var _ =
             VertxContexts.eventLoop(context)
                 .schedule(() -> VertxContexts.emit(context, task), delayNanos, NANOSECONDS);
       }

@@ -55,7 +55,7 @@ final class TenantLoad {
    * rejection. Each accepted operation needs a matching {@link #leave}.
    */
   @Nullable QuorateException enter(PendingOperation<?, ?> pending, Runnable submit) {
-    Load load = loads.computeIfAbsent(pending.tenantId, ignored -> new Load(limits.tenantBytes()));
+    Load load = loads.computeIfAbsent(pending.tenantId, _ -> new Load(limits.tenantBytes()));
     boolean waits =
         isLarge(pending.bytes) && !(load.waiting.isEmpty() && hasCapacity(load, pending));
     // A tenant that overloads itself must not lose its leases.

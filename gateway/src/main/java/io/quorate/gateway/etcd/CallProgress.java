@@ -26,11 +26,11 @@ record CallProgress(EtcdCall call, TenantStore store) implements WatchProgress.S
 
   @Override
   public void notify(long watchId, long revision) {
-    var unused = call.responses().send(call.watchResponse(revision, watchId).build());
+    var _ = call.responses().send(call.watchResponse(revision, watchId).build());
   }
 
   @Override
   public void fail(Throwable failure) {
-    var unused = call.responses().stop(failure);
+    var _ = call.responses().stop(failure);
   }
 }

@@ -122,7 +122,7 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
         && !startsAfter(revisions.get(0).revision())
         && !lacksPrevious(revisions)) {
       WatchResponse head = sending(revisions.get(revisions.size() - 1).revision());
-      var unused = call.responses().send(head, page.etcdEvents(WatchEvents::serialized));
+      var _ = call.responses().send(head, page.etcdEvents(WatchEvents::serialized));
       return;
     }
     List<Change> changes =

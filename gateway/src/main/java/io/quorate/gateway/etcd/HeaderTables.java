@@ -31,7 +31,7 @@ final class HeaderTables {
         && !isProxied(call)) {
       // Vert.x's own method would add a setting that servers must not send.
       ChannelHandlerContext http2 = NettyChannels.handlerContext(call.connection());
-      var unused =
+      var _ =
           ((Http2ConnectionHandler) http2.handler())
               .encoder()
               .writeSettings(

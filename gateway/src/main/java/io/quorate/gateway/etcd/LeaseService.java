@@ -57,7 +57,7 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
   }
 
   Future<LeaseResponse> grant(EtcdCall call, LeaseGrantRequest request) {
-    var unused = call.require(Permission.DATA_WRITE);
+    var _ = call.require(Permission.DATA_WRITE);
     long seconds = Math.max(MIN_TTL_SECONDS, request.getTTL());
     if (seconds > Limits.MAX_TTL_MS / 1_000) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();

@@ -43,19 +43,19 @@ final class Priorities {
   }
 
   private static boolean hasSingleKeysOnly(Message request) {
-    if (request instanceof RangeRequest range) {
-      return range.getRangeEnd().isEmpty();
-    } else if (request instanceof DeleteRangeRequest delete) {
-      return delete.getRangeEnd().isEmpty();
-    } else if (request instanceof TxnRequest txn) {
-      for (TxnCompare compare : txn.getCompareList()) {
-        if (!compare.getRangeEnd().isEmpty()) {
-          return false;
+    return switch (request) {
+      case RangeRequest range -> range.getRangeEnd().isEmpty();
+      case DeleteRangeRequest delete -> delete.getRangeEnd().isEmpty();
+      case TxnRequest txn -> {
+        for (TxnCompare compare : txn.getCompareList()) {
+          if (!compare.getRangeEnd().isEmpty()) {
+            yield false;
+          }
         }
+        yield haveSingleKeysOnly(txn.getSuccessList()) && haveSingleKeysOnly(txn.getFailureList());
       }
-      return haveSingleKeysOnly(txn.getSuccessList()) && haveSingleKeysOnly(txn.getFailureList());
-    }
-    return request instanceof PutRequest || request instanceof LeaseGrantRequest;
+      default -> request instanceof PutRequest || request instanceof LeaseGrantRequest;
+    };
   }
 
   private static boolean haveSingleKeysOnly(List<RequestOp> branch) {

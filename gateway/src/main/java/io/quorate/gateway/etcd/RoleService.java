@@ -99,7 +99,7 @@ record RoleService(CatalogClient catalog, UserService users) {
   }
 
   private Future<HeaderResponse> add(EtcdCall call, NameRequest request) {
-    var unused = call.require(Permission.USERS_MANAGE);
+    var _ = call.require(Permission.USERS_MANAGE);
     if (request.getName().isEmpty()) {
       throw EtcdError.ROLE_EMPTY.exception();
     } else if (builtIn(UserService.roleName(request.getName())).isPresent()) {
@@ -156,7 +156,7 @@ record RoleService(CatalogClient catalog, UserService users) {
         .map(all -> all.stream().filter(user -> user.getRolesList().contains(name)).toList())
         .compose(holders ->
             Loops.forEach(holders, user -> users.withdraw(call, user.getUsername(), name)))
-        .compose(unused ->
+        .compose(_ ->
             catalog.change(
                 call.transport().origin().actor(caller),
                 CatalogChange.newBuilder().setDeleteRole(role)))

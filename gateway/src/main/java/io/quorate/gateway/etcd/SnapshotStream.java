@@ -92,7 +92,7 @@ final class SnapshotStream {
 
   /** Sends the hash as a message of its own, as etcd does. */
   void end() {
-    var unused = call.responses().end(message(unsent.remove()));
+    var _ = call.responses().end(message(unsent.remove()));
   }
 
   private Future<Void> flush() {

@@ -25,8 +25,8 @@ final class TxnRules {
     if (checkOperations(request, Limits.MAX_TXN_OPERATIONS) > Limits.MAX_NESTED_OPERATIONS) {
       throw EtcdError.TOO_MANY_OPERATIONS.exception();
     }
-    var unusedSuccess = writesOf(request.getSuccessList());
-    var unusedFailure = writesOf(request.getFailureList());
+    var _ = writesOf(request.getSuccessList());
+    var _ = writesOf(request.getFailureList());
   }
 
   /**

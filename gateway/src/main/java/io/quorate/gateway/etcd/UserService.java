@@ -127,7 +127,7 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
   }
 
   private Future<String> hash(EtcdCall call, String username, String password, String hashed) {
-    var unused = call.require(Permission.USERS_MANAGE);
+    var _ = call.require(Permission.USERS_MANAGE);
     if (!hashed.isEmpty()) {
       throw EtcdException.own(
           GrpcStatus.UNIMPLEMENTED, "send the password itself; Quorate hashes it with Argon2id");
@@ -233,7 +233,7 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
   }
 
   private Future<HeaderResponse> revoke(EtcdCall call, UserRevokeRoleRequest request) {
-    var unused = call.require(Permission.USERS_MANAGE);
+    var _ = call.require(Permission.USERS_MANAGE);
     String role = roleName(request.getRole());
     return update(
         call,

@@ -166,7 +166,7 @@ final class WatchProgress {
    * @param needsLeader whether the stream ends when its group has no leader
    */
   void start(int intervalMs, boolean needsLeader) {
-    var unused =
+    var _ =
         Loops.whileTrue(() ->
             source
                 .after(intervalMs)

@@ -258,10 +258,10 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
       }
       case PERMISSION_DENIED, TOO_MANY_REQUESTS -> {
         remove(id);
-        var unused = send(call.watchResponse(0, id).setCanceled(true).setCancelReason(reason(why)));
+        var _ = send(call.watchResponse(0, id).setCanceled(true).setCancelReason(reason(why)));
       }
       default -> {
-        var unused =
+        var _ =
             call.responses()
                 .stop(new EtcdException(GrpcStatus.UNAVAILABLE, EtcdError.of(why).text()));
       }
@@ -270,7 +270,6 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
 
   private void compacted(long id, long compactRevision) {
     remove(id);
-    var unused =
-        send(call.watchResponse(0, id).setCanceled(true).setCompactRevision(compactRevision));
+    var _ = send(call.watchResponse(0, id).setCanceled(true).setCompactRevision(compactRevision));
   }
 }

@@ -40,7 +40,7 @@ public final class Bodies {
   public Bodies(Vertx vertx, BufferBudget budget, long timeoutMs) {
     this.budget = budget;
     this.timeoutNanos = timeoutMs * 1_000_000;
-    AlignedTimer.setPeriodic(vertx, SWEEP_MS, ignored -> sweep());
+    AlignedTimer.setPeriodic(vertx, SWEEP_MS, _ -> sweep());
   }
 
   /**
@@ -56,10 +56,10 @@ public final class Bodies {
     Upload upload = new Upload(exchange, maxBytes, System.nanoTime() + timeoutNanos, body);
     uploads.add(upload);
     request.handler(upload::chunk);
-    request.endHandler(ignored -> upload.end());
+    request.endHandler(_ -> upload.end());
     request.exceptionHandler(
         failure -> malformed(failure).ifPresentOrElse(upload::refuse, upload::finish));
-    exchange.response().closeHandler(ignored -> upload.finish());
+    exchange.response().closeHandler(_ -> upload.finish());
   }
 
   /** Whether a request can have a body. HTTP/2 needs no header to announce one. */

@@ -115,7 +115,7 @@ public final class Exchange {
       abort(request.response());
     } else {
       // Vert.x closes a connection only after flushing it, which would never finish here.
-      var unused = NettyChannels.handlerContext(request.connection()).close();
+      var _ = NettyChannels.handlerContext(request.connection()).close();
     }
   }
 
@@ -136,6 +136,7 @@ public final class Exchange {
   }
 
   /** Responds with an error: an expected one as it is, any other as internal, without details. */
+  @SuppressWarnings("ReferenceEquality") // It asks whether the failure was wrapped.
   public void fail(Throwable failure) {
     QuorateException error = Problems.errorOf(failure);
     if (error != failure) {

@@ -44,6 +44,7 @@ public final class HeadRequest extends ForwardingRequest {
     return response;
   }
 
+  @SuppressWarnings("ReferenceEquality") // A fluent call returns its own object.
   private static Object call(
       HttpServerResponse real, Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {

@@ -36,7 +36,7 @@ final class LingeringClose {
               .owner()
               .setTimer(
                   lingerMs,
-                  ignored -> {
+                  _ -> {
                     // If it has ended, the connection may be serving the next request.
                     HttpServerRequest open = lingering.get();
                     if (open != null && !open.isEnded()) {

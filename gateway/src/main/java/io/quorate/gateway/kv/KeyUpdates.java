@@ -116,20 +116,22 @@ public record KeyUpdates(DataPlane plane) {
   }
 
   private static void respond(Exchange exchange, Object result) {
-    if (result instanceof KeyOperation.Update.Incremented counter) {
-      head(exchange.response(), counter.written());
-      exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8");
-      if (exchange.open()) {
-        exchange.response().end(Long.toString(counter.value()));
+    switch (result) {
+      case KeyOperation.Update.Incremented counter -> {
+        head(exchange.response(), counter.written());
+        exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8");
+        if (exchange.open()) {
+          exchange.response().end(Long.toString(counter.value()));
+        }
       }
-    } else if (result instanceof Outcome.Written written) {
-      head(exchange.response(), written);
-      exchange.end();
-    } else if (result instanceof Outcome.ConditionFailed failed) {
-      Preconditions.refuse(exchange, failed);
-    } else {
-      exchange.fail(
-          result instanceof QuorateException error ? error : Refusals.of((Outcome) result));
+      case Outcome.Written written -> {
+        head(exchange.response(), written);
+        exchange.end();
+      }
+      case Outcome.ConditionFailed failed -> Preconditions.refuse(exchange, failed);
+      default ->
+          exchange.fail(
+              result instanceof QuorateException error ? error : Refusals.of((Outcome) result));
     }
   }
 

@@ -79,7 +79,7 @@ final class RangeDeletion {
       step(nextShard++, 0);
     }
     if (inFlight == 0) {
-      boolean unused = failure == null ? finished.tryComplete() : finished.tryFail(failure);
+      var _ = failure == null ? finished.tryComplete() : finished.tryFail(failure);
     }
   }
 

@@ -201,7 +201,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
           if (replies.stream().anyMatch(LeaseOperations::isGone)) {
             if (!replies.stream().allMatch(LeaseOperations::isGone)) {
               // Best effort: the lease expires in any group that this does not reach.
-              var unused = revoke(unnamed, leaseId, deadlineNanos);
+              var _ = revoke(unnamed, leaseId, deadlineNanos);
             }
             throw LeaseShards.notFound(leaseId);
           }

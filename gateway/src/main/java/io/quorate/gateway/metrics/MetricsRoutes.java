@@ -35,7 +35,7 @@ public final class MetricsRoutes implements RouteModule {
     this.vertx = vertx;
     ProcessMeters.bindJvm(registry, gc);
     sample();
-    var unused = vertx.setPeriodic(MetricsHistory.STEP_MS, timer -> sample());
+    var _ = vertx.setPeriodic(MetricsHistory.STEP_MS, timer -> sample());
   }
 
   private void sample() {

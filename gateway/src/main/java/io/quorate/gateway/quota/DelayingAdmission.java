@@ -178,7 +178,7 @@ public final class DelayingAdmission {
     if (!connect(tenantId, connection)) {
       metrics.shed(ShedReason.CONNECTIONS);
       // Otherwise the tenant would keep the excess connection.
-      var unused = connection.shutdown();
+      var _ = connection.shutdown();
       throw ErrorCode.TOO_MANY_CONNECTIONS.error(
           "the tenant has reached its connection limit; close some, add gateways, or raise its limit");
     }

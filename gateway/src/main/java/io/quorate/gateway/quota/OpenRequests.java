@@ -53,7 +53,7 @@ public final class OpenRequests {
     if (isLong) {
       streams.acquire(tenantId);
     }
-    var unused = share.reserve(bytes);
+    var _ = share.reserve(bytes);
     GuardedConnection.of(request.connection())
         .authenticated(
             request,

@@ -53,7 +53,7 @@ public final class RateExchange {
     this.vertx = vertx;
     this.meters = meters;
     this.catalog = catalog;
-    this.timer = AlignedTimer.setPeriodic(vertx, EVERY_MS, ignored -> tick());
+    this.timer = AlignedTimer.setPeriodic(vertx, EVERY_MS, _ -> tick());
   }
 
   /**

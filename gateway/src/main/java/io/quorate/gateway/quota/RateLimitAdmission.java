@@ -134,7 +134,7 @@ public final class RateLimitAdmission {
         refuse(exchange, isCall, refusal);
         if (refusal.code() == ErrorCode.TOO_MANY_CONNECTIONS) {
           // Otherwise the tenant would keep the excess connection.
-          var unused = request.connection().shutdown();
+          var _ = request.connection().shutdown();
         }
       }
       return null;

@@ -115,7 +115,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   }
 
   public void start() {
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       ageTimer =
           AlignedTimer.setPeriodic(context.owner(), SourceRotation.CHECK_MS, id -> checkAge());
       connect();
@@ -198,7 +198,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   @Override
   public void suspectStale() {
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       long now = System.nanoTime();
       if (!closed && now - suspectedAtNanos >= SUSPICION_NANOS) {
         suspectedAtNanos = now;
@@ -211,7 +211,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   /** Closes the stream; completes when no more of this watcher's code will run. */
   public Future<Void> close() {
     Promise<Void> done = Promise.promise();
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       closed = true;
       context.owner().cancelTimer(ageTimer);
       stop();
@@ -279,7 +279,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   private void connectLater(int delayMs) {
     stop();
-    timer = context.owner().setTimer(delayMs, ignored -> connect());
+    timer = context.owner().setTimer(delayMs, _ -> connect());
   }
 
   /** Cancels the current attempt, or the backoff before the next one. */
@@ -314,7 +314,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
           .owner()
           .setTimer(
               timeoutMs,
-              ignored -> {
+              _ -> {
                 // An unresponsive node must not block the gateway's startup.
                 if (!streaming || published == null) {
                   lost("no catalog within " + timeoutMs + " ms");
@@ -354,7 +354,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       response.errorHandler(error -> lost("stream reset: " + error));
       response.exceptionHandler(failure -> lost(failure.getMessage()));
       response.endHandler(
-          ignored -> lost("ended with " + response.status() + " " + response.statusMessage()));
+          _ -> lost("ended with " + response.status() + " " + response.statusMessage()));
       response.handler(this::receive);
     }
 

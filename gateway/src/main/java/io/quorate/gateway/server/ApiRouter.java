@@ -71,7 +71,7 @@ public final class ApiRouter {
 
   private static void requireValidPath(RoutingContext context) {
     try {
-      var unused = context.normalizedPath();
+      var _ = context.normalizedPath();
     } catch (IllegalArgumentException e) {
       exchange(context.request()).fail(malformed("path"));
       return;

@@ -56,7 +56,7 @@ final class ClientApis {
 
     @Override
     public void endStreams(Set<HttpConnection> connections) {
-      var unused = port.stopStreams(connections::contains);
+      var _ = port.stopStreams(connections::contains);
     }
   }
 }

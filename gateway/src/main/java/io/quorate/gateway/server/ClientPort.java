@@ -104,7 +104,7 @@ final class ClientPort {
   /** Stops accepting connections, and lets the open ones go over so much time. */
   Future<?> drain(int durationMs) {
     if (isListening) {
-      var unused = NettyChannels.listening(server).close();
+      var _ = NettyChannels.listening(server).close();
     }
     // Long polls and waits for locks end only after the last connection's turn.
     long endNanos =

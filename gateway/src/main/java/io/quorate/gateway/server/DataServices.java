@@ -196,7 +196,7 @@ final class DataServices {
         write.accept(exchange);
         return;
       }
-      var unused = plane.require(exchange, Permission.DATA_WRITE);
+      var _ = plane.require(exchange, Permission.DATA_WRITE);
       plane.read(
           exchange,
           BoundedBody.MAX_BYTES,

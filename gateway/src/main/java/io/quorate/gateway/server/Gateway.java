@@ -145,7 +145,7 @@ public final class Gateway {
 
   public Future<Void> start() {
     catalog.start();
-    var unused = vertx.setPeriodic(KEY_FILE_CHECK_MS, timer -> keyFiles.tick());
+    var _ = vertx.setPeriodic(KEY_FILE_CHECK_MS, timer -> keyFiles.tick());
     links.start();
     new SecretsReporter(config.tls(), certificates, config.auth().masterKeys())
         .start(vertx, catalog);
@@ -157,15 +157,15 @@ public final class Gateway {
             certificates.follow(bound, operatorOptions);
           }
         })
-        .compose(ignored ->
+        .compose(_ ->
             config.etcd().map(etcd -> requireFree(etcd.listen())).orElse(Future.succeededFuture()))
-        .compose(ignored ->
+        .compose(_ ->
             vertx.deployVerticle(
                 this::edge, new DeploymentOptions().setInstances(config.limits().eventLoops())))
         .recover(e -> PortGuard.notBound("gateway.listen", config.listen(), e))
-        .onSuccess(ignored -> shared.settings().listensOn(port()))
-        .onSuccess(ignored -> catalog.removal().onSuccess(removed -> drainAsRemoved()))
-        .onSuccess(ignored ->
+        .onSuccess(_ -> shared.settings().listensOn(port()))
+        .onSuccess(_ -> catalog.removal().onSuccess(removed -> drainAsRemoved()))
+        .onSuccess(_ ->
             log.info(
                 "gateway of cluster {} serves on port {}, metrics on port {}; native transport:"
                     + " {}",
@@ -214,7 +214,7 @@ public final class Gateway {
     log.info("shutting down: no longer ready");
     return vertx
         .timer(Math.max(1, shared.config().limits().shutdownWaitMs()), TimeUnit.MILLISECONDS)
-        .compose(ignored -> undeploy())
+        .compose(_ -> undeploy())
         .eventually(() -> operatorServer.close())
         .eventually(() -> vertx.executeBlocking(Executors.callable(traces::close)))
         .eventually(catalog::close);

@@ -139,7 +139,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> Instant.ofEpochMilli(shared.clock().nowMs()));
     Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
-    AlignedTimer.setPeriodic(vertx, AUDIT_DELETIONS_MS, ignored -> deletions.flush());
+    AlignedTimer.setPeriodic(vertx, AUDIT_DELETIONS_MS, _ -> deletions.flush());
     if (dividesRates) {
       new WaitReporter(modules.metrics().queueWaits(), catalog, client).start(vertx);
       keepTime(client);
@@ -164,7 +164,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> shared.config().limits().tenantConnections(),
             new OpenRequests(config.limits().bufferedBytes(), shared.streams()),
             LoopTimer.of(vertx));
-    AlignedTimer.setPeriodic(vertx, CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
+    AlignedTimer.setPeriodic(vertx, CHARGE_STREAMS_MS, _ -> admission.chargeStreams());
     RateExchange rates =
         dividesRates
             ? new RateExchange(
@@ -228,7 +228,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> shared.catalog().current().getJobsList(),
             jobId -> client.poll(CatalogKeys.endedJob(jobId), JobRecord.parser()));
     client.onTracedJob(spans::follow);
-    AlignedTimer.setPeriodic(vertx, JobSpans.CHECK_INTERVAL_MS, ignored -> spans.check());
+    AlignedTimer.setPeriodic(vertx, JobSpans.CHECK_INTERVAL_MS, _ -> spans.check());
   }
 
   private void keepTime(NodeClient nodes) {
@@ -239,7 +239,7 @@ final class GatewayVerticle extends VerticleBase {
             () -> catalog.loaded() ? Optional.of(catalog.current()) : Optional.empty(),
             (nodeId, request, timeoutMs) ->
                 nodes.call(nodeId, Methods.NODE_STATUS, request, timeoutMs).toCompletionStage());
-    AlignedTimer.setPeriodic(vertx, ClockPoll.TICK_MS, ignored -> poll.tick());
+    AlignedTimer.setPeriodic(vertx, ClockPoll.TICK_MS, _ -> poll.tick());
   }
 
   /**
@@ -294,7 +294,7 @@ final class GatewayVerticle extends VerticleBase {
       // Undeploying the verticle ends its timers, and so the checks.
       vertx.setTimer(
           reached ? AlignedTimer.delayMs(CATALOG_CHECK_MS) : CATALOG_RETRY_MS,
-          ignored -> checkCatalog(client, reached));
+          _ -> checkCatalog(client, reached));
     });
   }
 

@@ -39,7 +39,7 @@ final class PendingResponses extends ChannelDuplexHandler {
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-    var unused = context.write(message, promise);
+    var _ = context.write(message, promise);
     if (message instanceof HttpResponse response) {
       if (response.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
         context.pipeline().remove(this);
@@ -52,7 +52,7 @@ final class PendingResponses extends ChannelDuplexHandler {
   /** Vert.x closes a connection at a malformed body without flushing the error response. */
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
-    var unused = context.flush().close(promise);
+    var _ = context.flush().close(promise);
   }
 
   @Override

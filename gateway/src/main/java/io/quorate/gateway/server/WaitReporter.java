@@ -19,7 +19,7 @@ record WaitReporter(QueueWaits waits, CatalogWatcher catalog, NodeClient nodes) 
   private static final long EVERY_MS = 1_000;
 
   void start(Vertx vertx) {
-    AlignedTimer.setPeriodic(vertx, EVERY_MS, ignored -> waits.drain().forEach(this::send));
+    AlignedTimer.setPeriodic(vertx, EVERY_MS, _ -> waits.drain().forEach(this::send));
   }
 
   private void send(String nodeId, ReportWaitsRequest report) {

@@ -60,10 +60,10 @@ public final class DataStreams implements NodeClient {
     this.client = options.grpcClient(vertx, MAX_MESSAGE_BYTES);
     this.sweeps =
         new OnDemandTimer(
-            next -> vertx.setTimer(SWEEP_MS, ignored -> next.run()),
+            next -> vertx.setTimer(SWEEP_MS, _ -> next.run()),
             () -> nodes.values().stream().anyMatch(NodeStream::needsSweeps),
             this::sweep);
-    AlignedTimer.setPeriodic(vertx, IDLE_SWEEP_MS, ignored -> sweep());
+    AlignedTimer.setPeriodic(vertx, IDLE_SWEEP_MS, _ -> sweep());
   }
 
   @Override

@@ -80,10 +80,10 @@ public final class GrpcNodeClient implements NodeClient {
 
   private RequestOptions requestOptions(HostPort address, Method<?, ?> method) {
     return requests
-        .computeIfAbsent(address, ignored -> new HashMap<>())
+        .computeIfAbsent(address, _ -> new HashMap<>())
         .computeIfAbsent(
             method,
-            ignored ->
+            _ ->
                 new RequestOptions()
                     .setMethod(HttpMethod.POST)
                     .setServer(address.socketAddress())

@@ -103,7 +103,7 @@ final class NodeStream {
     }
     opening = true;
     // Not in the context of the request that triggers it: the stream outlives that request.
-    context.runOnContext(ignored -> connect());
+    context.runOnContext(_ -> connect());
   }
 
   private void connect() {
@@ -125,10 +125,7 @@ final class NodeStream {
     openedNanos = System.nanoTime();
     UpstreamDataStream made =
         new UpstreamDataStream(
-            nodeId,
-            task -> context.runOnContext(ignored -> task.run()),
-            request,
-            this::noMoreCalls);
+            nodeId, task -> context.runOnContext(_ -> task.run()), request, this::noMoreCalls);
     stream = made;
     made.open();
   }
@@ -141,7 +138,7 @@ final class NodeStream {
 
   private void pause(String reason) {
     log.debug("no stream to node {} for {} ms: {}", nodeId, pauseMs, reason);
-    context.owner().setTimer(pauseMs, ignored -> opening = false);
+    context.owner().setTimer(pauseMs, _ -> opening = false);
     pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
   }
 

@@ -47,7 +47,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
 
   /** Cancels a stream that opened too late to be used. */
   static void abandon(HttpClientRequest request) {
-    request.exceptionHandler(ignored -> {}); // Reset before anything was sent.
+    request.exceptionHandler(_ -> {}); // Reset before anything was sent.
     request.reset(CANCEL);
   }
 
@@ -60,7 +60,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     request.putHeader(WORK, "1");
     request.putHeader(TRIP, "1");
     request.putHeader(TIMEOUT, timeoutMs + "m");
-    request.exceptionHandler(ignored -> {}); // The response future reports the failure too.
+    request.exceptionHandler(_ -> {}); // The response future reports the failure too.
     request.end(frame(message));
     return request
         .response()
@@ -87,7 +87,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
         response.request().reset(CANCEL);
       }
     });
-    response.endHandler(ignored -> whole.tryComplete(answer[0]));
+    response.endHandler(_ -> whole.tryComplete(answer[0]));
     return whole.future().map(body -> decoded(response, body));
   }
 

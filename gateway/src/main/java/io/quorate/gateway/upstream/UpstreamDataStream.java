@@ -120,7 +120,7 @@ final class UpstreamDataStream {
     response.handler(this::receive);
     response.exceptionHandler(this::failed);
     response.errorHandler(error -> lost("stream reset: " + error));
-    response.endHandler(ignored -> cancel("ended with " + response.status()));
+    response.endHandler(_ -> cancel("ended with " + response.status()));
   }
 
   private void receive(Buffer batch) {

@@ -77,7 +77,7 @@ final class CachedCredentialTest {
     assertThat(failed.cause()).hasMessage("no leader");
     assertThat(copy.role()).isEqualTo("reader");
 
-    var unused = copy.refresh();
+    var _ = copy.refresh();
     assertThat(copy.hasFailed()).isTrue();
     catalogsRole.complete("");
 
@@ -90,7 +90,7 @@ final class CachedCredentialTest {
   void theAgeCountsFromTheLastAttempt(AgeFrom ageFrom, long inFlightMs, long afterwardsMs) {
     Copy copy = new Copy(ageFrom);
     nowMs += 300;
-    var unused = copy.refresh();
+    var _ = copy.refresh();
     nowMs += 20;
     assertThat(copy.ageMs()).isEqualTo(inFlightMs);
 

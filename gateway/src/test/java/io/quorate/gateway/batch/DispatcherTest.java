@@ -574,7 +574,7 @@ final class DispatcherTest {
 
   @Test
   void writesOfABatchToOneKeyShareAFrame() {
-    var unused =
+    var _ =
         Batches.run(
             dispatcher,
             new RequestKey(2, null, null),
@@ -587,7 +587,7 @@ final class DispatcherTest {
   /** The group may reject the older epoch and accept the newer one. */
   @Test
   void aWriteDoesNotShareTheFrameOfAPredecessorWithAnotherEpoch() {
-    var unused = writeAfterAnother(SECOND_NANOS);
+    var _ = writeAfterAnother(SECOND_NANOS);
     loop.run();
     assertThat(valueBytes(nodes.last())).containsExactly(1);
   }

@@ -11,7 +11,7 @@ public final class FakeLoop implements LoopTimer {
 
   private final Deque<Runnable> soon = new ArrayDeque<>();
   private final PriorityQueue<Task> later =
-      new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparing(Task::order));
+      new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::order));
   private long now = 1_000_000_000;
   private long order;
 

@@ -67,7 +67,7 @@ final class CatalogClientTest {
 
   @Test
   void aRotationHasTimeToGenerateItsKey() {
-    var unused =
+    var _ =
         client.change(
             Actor.getDefaultInstance(),
             CatalogChange.newBuilder()

@@ -61,7 +61,7 @@ class WatchProgressTest {
     WatchProgress progress = new WatchProgress(source, List.of(watch));
     progress.start(INTERVAL_MS, false);
     source.interval.complete();
-    var unused = watch.advance();
+    var _ = watch.advance();
     source.revision = Promise.<Long>promise().future();
 
     assertThat(progress.finish().succeeded()).isTrue();

@@ -129,7 +129,7 @@ public final class EventStream implements AutoCloseable {
     try (InputStream body = response.body()) {
       // Closing checks what was read against the document, and a part of an error is no JSON.
       if (status() != 200 && !isClosed) {
-        var unused = body.readAllBytes();
+        var _ = body.readAllBytes();
       }
       isClosed = true;
     } catch (IOException e) {

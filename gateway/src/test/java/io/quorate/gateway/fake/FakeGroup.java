@@ -135,7 +135,7 @@ public final class FakeGroup {
   }
 
   private NavigableMap<Long, Long> leasesOf(int tenantId) {
-    return leases.computeIfAbsent(tenantId, ignored -> new TreeMap<>());
+    return leases.computeIfAbsent(tenantId, _ -> new TreeMap<>());
   }
 
   /** No time passes here. */
@@ -196,7 +196,7 @@ public final class FakeGroup {
     }
     Range range = new Range(operation.tenantId(), operation.shard());
     NavigableMap<byte[], NavigableMap<Long, Version>> keys =
-        data.computeIfAbsent(range, ignored -> new TreeMap<>(Arrays::compareUnsigned));
+        data.computeIfAbsent(range, _ -> new TreeMap<>(Arrays::compareUnsigned));
     ErrorCode refusal = blockRefusal;
     if (refusal != null && operation.weight() > 1) {
       return new Outcome.Refused(refusal);
@@ -494,7 +494,7 @@ public final class FakeGroup {
 
   private static NavigableMap<Long, Version> versions(
       NavigableMap<byte[], NavigableMap<Long, Version>> keys, byte[] key) {
-    return keys.computeIfAbsent(key, ignored -> new TreeMap<>());
+    return keys.computeIfAbsent(key, _ -> new TreeMap<>());
   }
 
   private static <T> NavigableMap<byte[], T> between(

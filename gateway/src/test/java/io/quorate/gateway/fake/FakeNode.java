@@ -198,9 +198,9 @@ public final class FakeNode {
       request.response().status(GrpcStatus.UNAUTHENTICATED).end();
       return;
     }
-    request.errorHandler(ignored -> {});
-    request.exceptionHandler(ignored -> {});
-    request.response().exceptionHandler(ignored -> {});
+    request.errorHandler(_ -> {});
+    request.exceptionHandler(_ -> {});
+    request.response().exceptionHandler(_ -> {});
     Answer answer =
         new Answer() {
           @Override
@@ -221,7 +221,7 @@ public final class FakeNode {
     if (delay == 0) {
       task.run();
     } else {
-      vertx.setTimer(delay, ignored -> task.run());
+      vertx.setTimer(delay, _ -> task.run());
     }
   }
 
@@ -230,9 +230,9 @@ public final class FakeNode {
       request.response().status(GrpcStatus.UNAUTHENTICATED).end();
       return;
     }
-    request.errorHandler(ignored -> {});
-    request.exceptionHandler(ignored -> {});
-    request.response().exceptionHandler(ignored -> {});
+    request.errorHandler(_ -> {});
+    request.exceptionHandler(_ -> {});
+    request.response().exceptionHandler(_ -> {});
     request.handler(batch ->
         CallFrames.read(
             batch,
@@ -334,7 +334,7 @@ public final class FakeNode {
           }
         };
     Context context = vertx.getOrCreateContext();
-    group.whenWritten(() -> context.runOnContext(ignored -> look.run()));
+    group.whenWritten(() -> context.runOnContext(_ -> look.run()));
     look.run();
   }
 
@@ -352,8 +352,8 @@ public final class FakeNode {
 
   private void watch(GrpcServerRequest<WatchCatalogRequest, CatalogView> request) {
     watchContext = vertx.getOrCreateContext();
-    request.errorHandler(ignored -> watchers.remove(request.response()));
-    request.exceptionHandler(ignored -> watchers.remove(request.response()));
+    request.errorHandler(_ -> watchers.remove(request.response()));
+    request.exceptionHandler(_ -> watchers.remove(request.response()));
     request.handler(wanted -> {
       CatalogView view = cluster.view();
       if (view.getRevision() > wanted.getKnownRevision()

@@ -53,7 +53,7 @@ final class LingeringCloseTest {
     assertThat(request.method()).isEqualTo(HttpMethod.PUT);
     refused.add(new WeakReference<>(request));
     LingeringClose.discard(request, HOUR_MS);
-    var unused = request.response().setStatusCode(429).end();
+    var _ = request.response().setStatusCode(429).end();
   }
 
   private static int put(HttpClient client, int port) throws IOException, InterruptedException {

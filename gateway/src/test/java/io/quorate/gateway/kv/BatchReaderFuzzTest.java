@@ -47,24 +47,26 @@ class BatchReaderFuzzTest {
 
   private static void assertSays(JsonObject json, KeyOperation operation) {
     assertThat(json.size()).isOne();
-    if (operation instanceof KeyOperation.Put put) {
-      JsonObject fields = json.getJsonObject("put");
-      assertThat(put.value()).isEqualTo(bytes(fields.getValue("value")));
-      assertCondition(fields, put.key(), put.condition());
-    } else if (operation instanceof KeyOperation.Update update) {
-      if (update.step() instanceof TxnStep.Append append) {
-        assertThat(append.suffix())
-            .isEqualTo(bytes(json.getJsonObject("append").getValue("value")));
-      } else {
-        assertThat(((TxnStep.Increment) update.step()).by())
-            .isEqualTo(json.getJsonObject("increment").getLong("by", 1L));
+    switch (operation) {
+      case KeyOperation.Put put -> {
+        JsonObject fields = json.getJsonObject("put");
+        assertThat(put.value()).isEqualTo(bytes(fields.getValue("value")));
+        assertCondition(fields, put.key(), put.condition());
       }
-      assertCondition(
-          (JsonObject) json.iterator().next().getValue(), update.key(), update.condition());
-    } else if (operation instanceof KeyOperation.Delete delete) {
-      assertCondition(json.getJsonObject("delete"), delete.key(), delete.condition());
-    } else {
-      assertCondition(json.getJsonObject("get"), operation.key(), Condition.ALWAYS);
+      case KeyOperation.Update update -> {
+        if (update.step() instanceof TxnStep.Append append) {
+          assertThat(append.suffix())
+              .isEqualTo(bytes(json.getJsonObject("append").getValue("value")));
+        } else {
+          assertThat(((TxnStep.Increment) update.step()).by())
+              .isEqualTo(json.getJsonObject("increment").getLong("by", 1L));
+        }
+        assertCondition(
+            (JsonObject) json.iterator().next().getValue(), update.key(), update.condition());
+      }
+      case KeyOperation.Delete delete ->
+          assertCondition(json.getJsonObject("delete"), delete.key(), delete.condition());
+      default -> assertCondition(json.getJsonObject("get"), operation.key(), Condition.ALWAYS);
     }
   }
 

@@ -40,7 +40,7 @@ final class TxnRouteTest {
 
   @BeforeEach
   void fillTheBuffer() {
-    var unused = plane.dispatcher().get(TENANT, KEY, 0, false, false, plane.deadline());
+    var _ = plane.dispatcher().get(TENANT, KEY, 0, false, false, plane.deadline());
     fake.serveReads(read -> new ReadResult.Found(LARGE));
     plane.answers().of(TENANT).sending(plane.answers().limitBytes(), Promise.promise().future());
   }

@@ -64,7 +64,7 @@ final class GrpcLocksTest {
 
     void cancel() {
       GrpcClientRequest<Q, R> sent = call.join();
-      VERTX.runOnContext(ignored -> sent.cancel());
+      VERTX.runOnContext(_ -> sent.cancel());
     }
   }
 

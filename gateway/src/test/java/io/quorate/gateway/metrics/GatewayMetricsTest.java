@@ -47,7 +47,7 @@ final class GatewayMetricsTest {
   @Test
   void recordingAllocatesNothing() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long thread = Thread.currentThread().getId();
+    long thread = Thread.currentThread().threadId();
     long least = Long.MAX_VALUE;
     for (int round = 0; round < 20; round++) {
       long before = threads.getThreadAllocatedBytes(thread);

@@ -35,7 +35,7 @@ public record Example(
         .sorted(
             Comparator.<Operation, Boolean>comparing(each -> !each.id().equals("createUser"))
                 .thenComparing(each -> each.method().equals("DELETE"))
-                .thenComparing(each -> paths.indexOf(each.template()))
+                .thenComparingInt(each -> paths.indexOf(each.template()))
                 .thenComparing(each -> each.method().equals("PATCH")))
         .map(operation -> of(contract.document(), operation))
         .toList();

@@ -32,7 +32,7 @@ final class ResponseCheck {
     List<String> violations = new ArrayList<>();
     headers(response, call, violations);
     body(response, call, violations);
-    return violations;
+    return List.copyOf(violations);
   }
 
   /** A described GET implies HEAD (RFC 9110). */

@@ -26,7 +26,7 @@ final class DelayingAdmissionTest {
     RateLimits limits = new RateLimits(requestsPerSecond, bytesPerSecond, 0, 0);
     TenantMeters meters = new TenantMeters(new TestCatalogs(TestCatalogs.view()), () -> limits);
     // A meter begins at the system's time.
-    var unused = meters.of(TENANT);
+    var _ = meters.of(TENANT);
     loop.advanceNanos(Math.max(0, System.nanoTime() - loop.nanoTime()));
     admission =
         new DelayingAdmission(meters, null, new GatewayMetrics(new SimpleMeterRegistry()), loop);

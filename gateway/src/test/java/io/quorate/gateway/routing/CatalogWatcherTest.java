@@ -43,8 +43,7 @@ final class CatalogWatcherTest {
           Methods.CATALOG_WATCH.server(),
           request -> {
             streams.incrementAndGet();
-            long timer =
-                vertx.setTimer(DELAY_MS, ignored -> request.response().write(cluster.view()));
+            long timer = vertx.setTimer(DELAY_MS, _ -> request.response().write(cluster.view()));
             request.errorHandler(cancelled -> vertx.cancelTimer(timer));
           });
       CatalogWatcher watcher = watcher(vertx, slow, "127.0.0.1");

@@ -355,7 +355,7 @@ final class ScannerTest {
       // Only g1 can't tell its state at the time of the first request.
       long firstMs =
           askedMs.values().stream().flatMap(List::stream).findFirst().orElse(at.timeMs());
-      askedMs.computeIfAbsent(groupId, unused -> new ArrayList<>()).add(at.timeMs());
+      askedMs.computeIfAbsent(groupId, _ -> new ArrayList<>()).add(at.timeMs());
       lastAskedMs = at.timeMs();
       long reachedMs = at.timeMs() - (groupId.equals("g1") && at.timeMs() == firstMs ? 100 : 0);
       return new ReadResult.PastRevision(
@@ -400,7 +400,7 @@ final class ScannerTest {
       for (int i = 0; i < 40; i++) {
         if (i == 20) {
           Scanner latest = scanner(null);
-          var unused = read(latest);
+          var _ = read(latest);
           chosen.putAll(latest.revisions());
         }
         put(new byte[] {(byte) i}, new byte[1]);

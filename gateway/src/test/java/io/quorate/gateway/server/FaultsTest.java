@@ -58,7 +58,7 @@ final class FaultsTest {
     edge.cluster().lead("g1", "");
     CompletableFuture<Answer> answer =
         CompletableFuture.supplyAsync(() -> put("x"), Thread.ofPlatform().daemon()::start);
-    edge.cluster().vertx().setTimer(300, ignored -> edge.cluster().lead("g1", "n2"));
+    edge.cluster().vertx().setTimer(300, _ -> edge.cluster().lead("g1", "n2"));
     assertThat(answer.join().status()).isEqualTo(200);
   }
 
@@ -129,7 +129,7 @@ final class FaultsTest {
   void aLostReadIsRepeated() {
     FakeNode leader = edge.cluster().node("n1");
     leader.readFault = Fault.LOSE_ANSWER;
-    edge.cluster().vertx().setTimer(200, ignored -> leader.readFault = Fault.NONE);
+    edge.cluster().vertx().setTimer(200, _ -> leader.readFault = Fault.NONE);
     assertThat(get().text()).isEqualTo("before");
   }
 
@@ -151,7 +151,7 @@ final class FaultsTest {
   @Test
   void writesGoOnAtTheNextLeader() {
     edge.cluster().node("n1").kill();
-    edge.cluster().vertx().setTimer(200, ignored -> edge.cluster().lead("g1", "n2"));
+    edge.cluster().vertx().setTimer(200, _ -> edge.cluster().lead("g1", "n2"));
     long begun = System.nanoTime();
     int status;
     do {

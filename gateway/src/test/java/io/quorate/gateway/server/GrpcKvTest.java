@@ -79,7 +79,7 @@ final class GrpcKvTest {
 
   @Test
   void aRangeDeletionIsAudited() throws InterruptedException {
-    var unused = call(PublicMethods.KV_PUT, put("{audited}/a", "one").build());
+    var _ = call(PublicMethods.KV_PUT, put("{audited}/a", "one").build());
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     txn.addSuccessBuilder()
         .getDeleteRangeBuilder()
@@ -455,7 +455,7 @@ final class GrpcKvTest {
     double rejected = requests("4xx");
     for (int i = 0; i < 2; i++) {
       // A call is counted before the next one on its connection is read.
-      var unused = call(PublicMethods.KV_GET, GetRequest.getDefaultInstance(), "not a token");
+      var _ = call(PublicMethods.KV_GET, GetRequest.getDefaultInstance(), "not a token");
     }
     assertThat(requests("4xx")).isGreaterThan(rejected);
   }

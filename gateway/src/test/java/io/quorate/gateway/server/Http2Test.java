@@ -104,7 +104,7 @@ final class Http2Test {
     for (int i = 0; i <= AnonymousResetLimit.MAX_RESETS; i++) {
       await(upload(connection).compose(request -> request.reset(CANCEL)));
     }
-    var unused = upload(connection);
+    var _ = upload(connection);
 
     assertThat(await(goAway.future())).isEqualTo(Http2Error.ENHANCE_YOUR_CALM.code());
   }
@@ -123,7 +123,7 @@ final class Http2Test {
       assertThatThrownBy(() -> await(shorterThanAnnounced))
           .hasCauseInstanceOf(StreamResetException.class);
     }
-    var unused = upload(connection);
+    var _ = upload(connection);
 
     assertThat(await(goAway.future())).isEqualTo(Http2Error.ENHANCE_YOUR_CALM.code());
   }

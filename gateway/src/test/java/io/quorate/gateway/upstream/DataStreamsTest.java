@@ -95,8 +95,8 @@ final class DataStreamsTest {
   }
 
   private void exchange(GrpcServerRequest<Buffer, Buffer> stream) {
-    stream.exceptionHandler(ignored -> {});
-    stream.errorHandler(ignored -> {});
+    stream.exceptionHandler(_ -> {});
+    stream.errorHandler(_ -> {});
     stream.handler(batch -> {
       List<String> message = new ArrayList<>();
       CallFrames.<RuntimeException>read(
@@ -299,7 +299,7 @@ final class DataStreamsTest {
 
   private <T> T onLoop(Callable<T> task) throws Exception {
     Promise<T> promise = Promise.promise();
-    loop.runOnContext(ignored -> {
+    loop.runOnContext(_ -> {
       try {
         promise.complete(task.call());
       } catch (Exception e) {

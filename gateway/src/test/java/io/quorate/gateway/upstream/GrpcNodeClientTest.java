@@ -159,7 +159,7 @@ final class GrpcNodeClientTest {
                   });
             });
     await(relay.listen());
-    vertx.setTimer(300, ignored -> swallow[0] = true);
+    vertx.setTimer(300, _ -> swallow[0] = true);
     assertThat(call(relay.actualPort(), 60_000)).isEqualTo("OUTCOME_UNKNOWN");
   }
 
@@ -187,7 +187,7 @@ final class GrpcNodeClientTest {
         vertx
             .createHttpServer()
             .requestHandler(request -> {
-              request.exceptionHandler(ignored -> {});
+              request.exceptionHandler(_ -> {});
               handler.accept(request);
             });
     await(server.listen(0, host));
@@ -199,7 +199,7 @@ final class GrpcNodeClientTest {
    */
   private String call(int port, long timeoutMs) throws Exception {
     Promise<String> promise = Promise.promise();
-    vertx.runOnContext(ignored -> {
+    vertx.runOnContext(_ -> {
       UpstreamOptions options = new UpstreamOptions("key", Optional.empty(), 1_000, 300);
       GrpcNodeClient client =
           new GrpcNodeClient(vertx, options, id -> port == 0 ? null : new HostPort(host, port));

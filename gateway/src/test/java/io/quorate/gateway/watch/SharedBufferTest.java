@@ -36,7 +36,7 @@ final class SharedBufferTest {
 
   @Test
   void areNotUsedUpBySending() {
-    var unused = get();
+    var _ = get();
     Buffer second = get();
     NettyBuffers.unwrap(second).skipBytes(4).release();
     assertThat(get().toString()).isEqualTo("some bytes");

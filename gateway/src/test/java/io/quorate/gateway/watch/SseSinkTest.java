@@ -113,7 +113,7 @@ final class SseSinkTest {
   }
 
   private void open(HttpClient client, int port, String path) {
-    var unused =
+    var _ =
         client
             .request(HttpMethod.GET, port, "127.0.0.1", path)
             .compose(request -> request.send().onSuccess(answer -> read(path, answer)));

@@ -453,7 +453,7 @@ final class WatchHubTest {
     for (long revision : revisions) {
       Sink sink = new Sink();
       sinks.add(sink);
-      var unused = hub.open(ALL, new WatchStart.Resume("g1:" + revision), () -> {}, sink);
+      var _ = hub.open(ALL, new WatchStart.Resume("g1:" + revision), () -> {}, sink);
     }
     loop.run();
     return sinks;

@@ -85,7 +85,7 @@ public final class LiveFile<T> implements Supplier<T> {
 
   /** Why the file's current content is not in use; empty if it is. */
   public synchronized Optional<String> failure() {
-    var unused = get();
+    var _ = get();
     return Optional.ofNullable(failure);
   }
 }

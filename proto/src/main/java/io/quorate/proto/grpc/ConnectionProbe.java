@@ -75,7 +75,7 @@ public final class ConnectionProbe {
               AlignedTimer.delayMs(intervalMs),
               intervalMs,
               () -> probe.tick(System.nanoTime()));
-      var unused = channel.closeFuture().addListener(closed -> ticks.cancel());
+      var _ = channel.closeFuture().addListener(closed -> ticks.cancel());
     }
   }
 
@@ -91,7 +91,7 @@ public final class ConnectionProbe {
     if (channel.isOpen()) {
       channel.config().setOption(ChannelOption.SO_LINGER, 0);
       // The handlers of HTTP/2 and TLS would first wait for their writes.
-      var unused = channel.pipeline().firstContext().close();
+      var _ = channel.pipeline().firstContext().close();
     }
   }
 
@@ -139,7 +139,7 @@ public final class ConnectionProbe {
     connection
         .ping(Buffer.buffer(8).appendLong(nowNanos))
         .onComplete(
-            ignored -> {
+            _ -> {
               waiting = false;
               // The last arrival is the acknowledgement.
               slowestNanos = Math.max(arrivedAtNanos - askedAtNanos, slowestNanos / 8 * 7);

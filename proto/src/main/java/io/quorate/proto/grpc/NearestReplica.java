@@ -107,6 +107,6 @@ public final class NearestReplica {
   }
 
   private Candidate candidate(String node) {
-    return candidates.computeIfAbsent(node, unused -> new Candidate());
+    return candidates.computeIfAbsent(node, _ -> new Candidate());
   }
 }

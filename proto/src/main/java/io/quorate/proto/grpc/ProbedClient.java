@@ -92,7 +92,7 @@ public final class ProbedClient implements HttpClient {
               ConnectionProbe.abort(channel);
             }
           };
-      var unused = channel.eventLoop().schedule(expire, waitMs, TimeUnit.MILLISECONDS);
+      var _ = channel.eventLoop().schedule(expire, waitMs, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -7,28 +7,20 @@ public final class ReadRoutes {
   /** The shards that a read names; none for a read of the whole group. */
   public static int[] shards(ReadOperation operation) {
     ReadOperation read = operation.plain();
-    if (read instanceof ReadOperation.Get get) {
-      return new int[] {get.shard()};
-    } else if (read instanceof ReadOperation.Scan scan) {
-      return scan.shards();
-    } else if (read instanceof ReadOperation.KeptDifferences kept) {
-      return kept.keys().shards();
-    } else if (read instanceof ReadOperation.Changes changes) {
-      return changes.shards();
-    } else if (read instanceof ReadOperation.FindChanges find) {
-      return find.shards();
-    } else if (read instanceof ReadOperation.Count count) {
-      return new int[] {count.shard()};
-    } else if (read instanceof ReadOperation.Versions versions) {
-      return new int[] {versions.shard()};
-    } else if (read instanceof ReadOperation.KeptVersions kept) {
-      return new int[] {kept.shard()};
-    } else if (read instanceof ReadOperation.Commits commits) {
-      return new int[] {commits.shard()};
-    } else if (read instanceof ReadOperation.TenantState state) {
-      return new int[] {state.shard()};
-    }
-    return read instanceof ReadOperation.OfLeases leases ? new int[] {leases.shard()} : new int[0];
+    return switch (read) {
+      case ReadOperation.Get get -> new int[] {get.shard()};
+      case ReadOperation.Scan scan -> scan.shards();
+      case ReadOperation.KeptDifferences kept -> kept.keys().shards();
+      case ReadOperation.Changes changes -> changes.shards();
+      case ReadOperation.FindChanges find -> find.shards();
+      case ReadOperation.Count count -> new int[] {count.shard()};
+      case ReadOperation.Versions versions -> new int[] {versions.shard()};
+      case ReadOperation.KeptVersions kept -> new int[] {kept.shard()};
+      case ReadOperation.Commits commits -> new int[] {commits.shard()};
+      case ReadOperation.TenantState state -> new int[] {state.shard()};
+      case ReadOperation.OfLeases leases -> new int[] {leases.shard()};
+      default -> new int[0];
+    };
   }
 
   /** A read of keys as it is sent to the group that had them at a revision. */

@@ -21,13 +21,12 @@ public final class TxnShards {
   }
 
   public static int of(TxnStep step, int shards) {
-    if (step instanceof TxnStep.OnKey onKey) {
-      return Shards.shardOf(onKey.key(), shards);
-    } else if (step instanceof TxnStep.DeleteRange range) {
-      return Shards.shardOfRange(range.start(), range.end(), shards);
-    } else if (step instanceof TxnStep.Range range) {
-      return Shards.shardOfRange(range.query().start(), range.query().end(), shards);
-    }
-    return NONE;
+    return switch (step) {
+      case TxnStep.OnKey onKey -> Shards.shardOf(onKey.key(), shards);
+      case TxnStep.DeleteRange range -> Shards.shardOfRange(range.start(), range.end(), shards);
+      case TxnStep.Range range ->
+          Shards.shardOfRange(range.query().start(), range.query().end(), shards);
+      default -> NONE;
+    };
   }
 }

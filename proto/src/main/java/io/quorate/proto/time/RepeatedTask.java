@@ -24,6 +24,6 @@ public record RepeatedTask(String name, Runnable task) implements Runnable {
 
   /** Runs this task on an {@link AlignedTimer}, until the scheduler is shut down. */
   public void start(ScheduledExecutorService scheduler, long firstAfterMs, long periodMs) {
-    var unused = AlignedTimer.start(scheduler, firstAfterMs, periodMs, this);
+    var _ = AlignedTimer.start(scheduler, firstAfterMs, periodMs, this);
   }
 }

@@ -127,7 +127,7 @@ public final class TlsProviderChoice {
 
   /** Learns from the outcome of a handshake. */
   void observe(SslHandler handshake, String host, boolean isBoringSsl) {
-    var unused =
+    var _ =
         handshake
             .handshakeFuture()
             .addListener(ended -> {

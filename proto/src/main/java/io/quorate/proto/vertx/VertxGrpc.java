@@ -39,7 +39,7 @@ public final class VertxGrpc {
             PrivateField.read(
                 "io.vertx.grpc.server.impl.HttpGrpcOutboundStream", "httpResponse", stream);
     if (!response.closed()) {
-      var unused = response.reset(GrpcError.CANCELLED.http2ResetCode);
+      var _ = response.reset(GrpcError.CANCELLED.http2ResetCode);
     }
   }
 

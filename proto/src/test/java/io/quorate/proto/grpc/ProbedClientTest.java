@@ -40,7 +40,7 @@ final class ProbedClientTest {
             .createNetServer()
             .connectHandler(socket ->
                 socket
-                    .handler(ignored -> {})
+                    .handler(_ -> {})
                     .exceptionHandler(reset -> {})
                     .closeHandler(closed::complete))
             .listen(0, "127.0.0.1")

@@ -14,13 +14,13 @@ final class AlignedTimerTest {
 
   @AfterEach
   void stop() {
-    var unused = scheduler.shutdownNow();
+    var _ = scheduler.shutdownNow();
   }
 
   @Test
   void theSecondRunIsDueAtAMultipleOfThePeriod() throws Exception {
     long beforeNanos = System.nanoTime();
-    var unused = afterFirstRun();
+    var _ = afterFirstRun();
 
     long dueNanos =
         ((Delayed) scheduler.getQueue().element()).getDelay(TimeUnit.NANOSECONDS)

@@ -20,12 +20,12 @@ class RepeatedTaskTest {
         };
     ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     try {
-      var unused =
+      var _ =
           scheduler.scheduleWithFixedDelay(
               new RepeatedTask("a test's task", failing), 0, 1, TimeUnit.MILLISECONDS);
       assertThat(runs.await(20, TimeUnit.SECONDS)).isTrue();
     } finally {
-      var unused = scheduler.shutdownNow();
+      var _ = scheduler.shutdownNow();
     }
   }
 }

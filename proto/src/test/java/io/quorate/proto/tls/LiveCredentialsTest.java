@@ -250,7 +250,7 @@ class LiveCredentialsTest {
   }
 
   private static void lookTwice(LiveCredentials credentials) {
-    boolean unused = credentials.look(Instant.now());
+    var _ = credentials.look(Instant.now());
     assertThat(credentials.look(Instant.now())).isFalse();
   }
 

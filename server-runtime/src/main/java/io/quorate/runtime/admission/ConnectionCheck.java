@@ -68,7 +68,7 @@ final class ConnectionCheck {
 
   /** Checks the connection against a new list. */
   void repeat() {
-    var unused = ofCall();
+    var _ = ofCall();
   }
 
   /** Drains and closes an inbound connection, unless its peer's chain is still trusted. */
@@ -78,8 +78,8 @@ final class ConnectionCheck {
     }
     Channel channel = NettyChannels.of(connection);
     long delayMs = ThreadLocalRandom.current().nextLong(SPREAD_MS);
-    var unused = channel.eventLoop().schedule(this::goAway, delayMs, TimeUnit.MILLISECONDS);
-    unused =
+    var _ = channel.eventLoop().schedule(this::goAway, delayMs, TimeUnit.MILLISECONDS);
+    var _ =
         channel
             .eventLoop()
             .schedule(
@@ -109,12 +109,12 @@ final class ConnectionCheck {
     if (isDrained) {
       channel.eventLoop().execute(this::goAway);
     }
-    var unused =
+    var _ =
         channel.eventLoop().schedule(() -> end(peer, isDrained), GRACE_MS, TimeUnit.MILLISECONDS);
   }
 
   private void goAway() {
-    var unused =
+    var _ =
         isOutbound
             ? connection.shutdown(GRACE_MS, TimeUnit.MILLISECONDS)
             : GracefulGoAway.announce(connection);

@@ -139,7 +139,7 @@ public final class PeerAdmission {
       // A resumed session would show this process's certificate of that time.
       connection.sslSession().invalidate();
     }
-    var unused =
+    var _ =
         NettyChannels.of(connection).closeFuture().addListener(closed -> open.remove(connection));
     return created;
   }

@@ -29,14 +29,14 @@ public final class Discovery {
 
   /** Returns the addresses that are known now, and begins lookups for later calls. */
   public List<HostPort> addresses() {
-    context.runOnContext(ignored -> sources.forEach(CachedSource::refresh));
+    context.runOnContext(_ -> sources.forEach(CachedSource::refresh));
     return sources.stream().flatMap(source -> source.last.addresses().stream()).distinct().toList();
   }
 
   /** Returns answers that are at most a second old. The future never fails. */
   public Future<List<SourceAnswer>> lookUp() {
     Promise<List<SourceAnswer>> answers = Promise.promise();
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       sources.forEach(CachedSource::refresh);
       Future.all(sources.stream().map(source -> source.lookup).toList())
           .map(all -> all.<SourceAnswer>list())

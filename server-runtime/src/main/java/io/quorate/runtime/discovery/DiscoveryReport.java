@@ -28,7 +28,7 @@ public record DiscoveryReport(List<SourceAnswer> answers, List<ProbedAddress> no
   public static DiscoveryReport collect(
       Vertx vertx, List<NodeSource> sources, ProbedAddress.StatusCall call) {
     Promise<DiscoveryReport> report = Promise.promise();
-    vertx.runOnContext(ignored ->
+    vertx.runOnContext(_ ->
         Future.all(
                 sources.stream().map(source -> SourceAnswer.initial(source).next(vertx)).toList())
             .compose(all -> probe(all.list(), call))

@@ -115,7 +115,7 @@ public final class DiscoverySettings {
   }
 
   private static Optional<Path> path(Settings settings, String key) {
-    return optional(settings, key).map(unused -> settings.path(key));
+    return optional(settings, key).map(_ -> settings.path(key));
   }
 
   /** The environment can't remove a key of the file, but can set it to empty. */

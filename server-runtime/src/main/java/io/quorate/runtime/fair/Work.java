@@ -47,14 +47,15 @@ public final class Work {
   /** The part of a write's work that shows in its request. */
   public static long declared(Operation write) {
     Operation plain = write.plain();
-    if (plain instanceof Operation.Put put) {
-      return (long) OPERATION + WRITTEN_ROW + put.key().length + put.value().length;
-    } else if (plain instanceof Operation.OfTxn of) {
-      return OPERATION + (long) BATCHED_ROW * of.txn().size() + of.txn().bytes();
-    } else if (plain instanceof Operation.Ingest ingest) {
-      return OPERATION + (long) BATCHED_ROW * ingest.weight() + ingest.block().encodedBytes();
-    }
-    return OPERATION + WRITTEN_ROW;
+    return switch (plain) {
+      case Operation.Put put ->
+          (long) OPERATION + WRITTEN_ROW + put.key().length + put.value().length;
+      case Operation.OfTxn of ->
+          OPERATION + (long) BATCHED_ROW * of.txn().size() + of.txn().bytes();
+      case Operation.Ingest ingest ->
+          OPERATION + (long) BATCHED_ROW * ingest.weight() + ingest.block().encodedBytes();
+      default -> OPERATION + WRITTEN_ROW;
+    };
   }
 
   /** The part of a read's work that shows in its request. A scan searches each of its shards. */

@@ -145,20 +145,17 @@ public final class WorkEstimates {
 
   private static int shapeOf(ReadOperation read) {
     ReadOperation plain = read.plain();
-    if (plain instanceof ReadOperation.Get) {
-      return READ;
-    } else if (plain instanceof ReadOperation.Scan scan) {
-      int magnitude = 1 + Integer.numberOfLeadingZeros(scan.limit()) / 2;
-      return READ | RANGE | magnitude | (scan.keysOnly() ? WITHOUT_VALUES : 0);
-    } else if (plain instanceof ReadOperation.Count
-        || plain instanceof ReadOperation.FindChanges
-        || plain instanceof ReadOperation.KeptDifferences) {
-      return READ | RANGE | WITHOUT_VALUES;
-    } else if (plain instanceof ReadOperation.Versions
-        || plain instanceof ReadOperation.KeptVersions
-        || plain instanceof ReadOperation.OfLeases) {
-      return READ | RANGE;
-    }
-    return plain instanceof ReadOperation.Changes ? CHANGES : OTHER_READ;
+    return switch (plain) {
+      case ReadOperation.Get _ -> READ;
+      case ReadOperation.Scan scan -> {
+        int magnitude = 1 + Integer.numberOfLeadingZeros(scan.limit()) / 2;
+        yield READ | RANGE | magnitude | (scan.keysOnly() ? WITHOUT_VALUES : 0);
+      }
+      case ReadOperation.Count _, ReadOperation.FindChanges _, ReadOperation.KeptDifferences _ ->
+          READ | RANGE | WITHOUT_VALUES;
+      case ReadOperation.Versions _, ReadOperation.KeptVersions _, ReadOperation.OfLeases _ ->
+          READ | RANGE;
+      default -> plain instanceof ReadOperation.Changes ? CHANGES : OTHER_READ;
+    };
   }
 }

@@ -53,7 +53,7 @@ public final class ConnectionKeepAlive {
               .executor()
               .scheduleWithFixedDelay(
                   keepAlive::ping, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
-      var unused = context.channel().closeFuture().addListener(closed -> pings.cancel(false));
+      var _ = context.channel().closeFuture().addListener(closed -> pings.cancel(false));
     }
   }
 

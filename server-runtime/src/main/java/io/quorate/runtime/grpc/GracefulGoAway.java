@@ -28,7 +28,7 @@ public final class GracefulGoAway {
     ChannelHandlerContext context = NettyChannels.handlerContext(connection);
     // The frame bypasses the connection's state, since Vert.x closes an idle connection at any
     // GOAWAY.
-    var unused =
+    var _ =
         http2
             .encoder()
             .frameWriter()

@@ -169,7 +169,7 @@ final class AnonymousBudget {
   private void scheduleTick() {
     if (!isTicking && !connections.isEmpty()) {
       isTicking = true;
-      var unused = loop.schedule(this::tick, tickMs, TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(this::tick, tickMs, TimeUnit.MILLISECONDS);
     }
   }
 

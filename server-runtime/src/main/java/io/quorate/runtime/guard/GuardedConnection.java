@@ -94,7 +94,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
                 channel.attr(KEY).set(guard);
                 channel.pipeline().addFirst(guard);
                 guard.budget.add(guard);
-                var unused = channel.closeFuture().addListener(closed -> guard.closing());
+                var _ = channel.closeFuture().addListener(closed -> guard.closing());
               }
             });
   }
@@ -239,7 +239,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
     if (channel.pipeline().get(SslHandler.class) == null) {
       admitNext();
     } else {
-      var unused =
+      var _ =
           context.executor().schedule(this::admitNext, HANDSHAKE_TURN_MS, TimeUnit.MILLISECONDS);
     }
     context.fireChannelActive();
@@ -343,7 +343,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   private void close() {
     if (!isClosed) {
       closing();
-      var unused = channel.pipeline().context(this).close();
+      var _ = channel.pipeline().context(this).close();
     }
   }
 

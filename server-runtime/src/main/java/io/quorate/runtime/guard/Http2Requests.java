@@ -230,7 +230,7 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
     Http2Stream stream = http2.connection().stream(id);
     if (stream != null) {
       Http2Error code = stream.state().localSideOpen() ? Http2Error.CANCEL : Http2Error.NO_ERROR;
-      var unused = http2.resetStream(context, id, code.code(), context.newPromise());
+      var _ = http2.resetStream(context, id, code.code(), context.newPromise());
       stream.close();
       context.flush();
     }

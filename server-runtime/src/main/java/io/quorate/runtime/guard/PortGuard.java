@@ -215,6 +215,7 @@ public final class PortGuard {
                 }
 
                 @Override
+                @SuppressWarnings("ReferenceEquality") // Each acceptor has its own context.
                 public void channelInactive(ChannelHandlerContext context) {
                   queue.rejectIf(waiting -> waiting.acceptor == context);
                   context.fireChannelInactive();
@@ -260,7 +261,7 @@ public final class PortGuard {
       if (acceptor.channel().isOpen()) {
         GuardedConnection.install(channel, PortGuard.this::budget, this::finish);
         acceptor.fireChannelRead(channel);
-        var unused = acceptor.executor().schedule(this::checkRegistered, 1, TimeUnit.SECONDS);
+        var _ = acceptor.executor().schedule(this::checkRegistered, 1, TimeUnit.SECONDS);
       } else {
         reject();
         finish();

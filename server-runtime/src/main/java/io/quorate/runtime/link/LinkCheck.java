@@ -60,7 +60,7 @@ record LinkCheck(HttpClient client, String clusterKey) {
   private Future<HttpClientResponse> send(Future<HttpClientRequest> opening) {
     return opening.compose(request ->
         request
-            .exceptionHandler(ignored -> {}) // The response future reports the failure too.
+            .exceptionHandler(_ -> {}) // The response future reports the failure too.
             .putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE)
             .putHeader("quorate-cluster-key", clusterKey)
             .send());

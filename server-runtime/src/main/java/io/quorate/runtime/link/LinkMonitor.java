@@ -96,8 +96,7 @@ public final class LinkMonitor implements Relays {
   }
 
   public void start() {
-    context.runOnContext(
-        ignored -> tick(AlignedTimer.setPeriodic(context.owner(), TICK_MS, this::tick)));
+    context.runOnContext(_ -> tick(AlignedTimer.setPeriodic(context.owner(), TICK_MS, this::tick)));
   }
 
   /** Stops the checks. The connections close with Vert.x. */
@@ -117,7 +116,7 @@ public final class LinkMonitor implements Relays {
   public void connectFailed(SocketAddress node) {
     NodeLink link = links.get(node);
     if (link != null && !link.hasFailed && !closed) {
-      context.runOnContext(ignored -> disconnect(link));
+      context.runOnContext(_ -> disconnect(link));
     }
   }
 
@@ -194,7 +193,7 @@ public final class LinkMonitor implements Relays {
     link.hasFailed = false;
     link.connection = connection;
     checked(link, null);
-    var unused = NettyChannels.of(connection).closeFuture().addListener(done -> lost(link));
+    var _ = NettyChannels.of(connection).closeFuture().addListener(done -> lost(link));
     if (links.get(link.address) != link) {
       disconnect(link);
     }

@@ -63,7 +63,7 @@ public final class ReloadSignal {
             () -> {
               while (true) {
                 signals.acquireUninterruptibly();
-                var unused = signals.drainPermits();
+                var _ = signals.drainPermits();
                 writeOutcome(reload(config));
               }
             },

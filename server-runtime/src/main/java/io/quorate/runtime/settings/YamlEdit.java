@@ -36,7 +36,7 @@ public final class YamlEdit {
    * @param change gets the dotted key and the text of each value or element of a list
    */
   public static String replaceValues(String text, BinaryOperator<String> change) {
-    var unused = YamlText.parse(text);
+    var _ = YamlText.parse(text);
     YamlEdit edit = new YamlEdit(change);
     edit.visit(
         "", new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(text)));

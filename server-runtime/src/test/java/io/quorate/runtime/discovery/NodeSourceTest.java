@@ -235,7 +235,7 @@ final class NodeSourceTest {
 
   private SourceAnswer next(SourceAnswer last) {
     Promise<SourceAnswer> answer = Promise.promise();
-    vertx.runOnContext(ignored -> last.next(vertx).onComplete(answer));
+    vertx.runOnContext(_ -> last.next(vertx).onComplete(answer));
     return answer.future().await();
   }
 }

@@ -124,7 +124,7 @@ final class FairQueueTest {
 
     private void step() {
       int tenant = random.nextInt(5);
-      Deque<Item> line = lines.computeIfAbsent(tenant, ignored -> new ArrayDeque<>());
+      Deque<Item> line = lines.computeIfAbsent(tenant, _ -> new ArrayDeque<>());
       switch (random.nextInt(8)) {
         case 0 -> {
           Item first = new Item(tenant, number++, 1 + random.nextInt(MAX_COST));

@@ -105,7 +105,7 @@ class HeaderTimeoutTest {
   void soMayTheyWithoutTls() throws Exception {
     socket.close();
     connect(true);
-    bodiesAndPausesBetweenRequestsMayTakeLonger();
+    sendSlowBodyAndPause();
     send("GET / HTTP/1.1\r\nHost: ");
     assertThat(next()).isEqualTo(-1);
   }
@@ -125,6 +125,10 @@ class HeaderTimeoutTest {
 
   @Test
   void bodiesAndPausesBetweenRequestsMayTakeLonger() throws Exception {
+    sendSlowBodyAndPause();
+  }
+
+  private void sendSlowBodyAndPause() throws Exception {
     send(REQUEST);
     TimeUnit.MILLISECONDS.sleep(4 * TIMEOUT_MS);
     send("o");

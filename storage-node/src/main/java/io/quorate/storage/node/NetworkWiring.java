@@ -79,7 +79,7 @@ final class NetworkWiring {
     MachineListFile file = new MachineListFile(process.directory.path());
     PeerAdmission machines =
         new PeerAdmission(file.read(), process.config.cluster().admitsUnknownMachines());
-    var unused = process.feed.subscribe(machines::follow);
+    var _ = process.feed.subscribe(machines::follow);
     process.saveEverySecond(
         "saving the list of machines", () -> file.saveIfChanged(machines.list()));
     return machines;

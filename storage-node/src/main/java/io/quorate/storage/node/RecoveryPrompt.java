@@ -44,7 +44,7 @@ final class RecoveryPrompt {
             the highest term, and of these the one with the highest index.
             What only the lost replicas had is lost. Never start their nodes again with their old data.
             If the nodes that are left run different versions, upgrade them all first.
-            Type "%s" to confirm:\s\
+            Type "%s" to confirm: \
             """
                 .formatted(config.node().id(), end.term(), end.index(), PHRASE));
         out.flush();

@@ -184,7 +184,7 @@ final class ReplicaWiring implements ReplicaFactory {
     limits.load(directory.identity().clusterId());
     process.saveEverySecond(
         "saving the limits", () -> limits.saveIfChanged(process.feed.tenants()));
-    var unused = process.feed.subscribe(view -> tenantRules.learn(process.feed.tenants()));
+    var _ = process.feed.subscribe(view -> tenantRules.learn(process.feed.tenants()));
     disk.refresh();
     scheduleCheckpoints();
     scheduleIncrements();

@@ -91,9 +91,9 @@ final class StatusWiring {
     metrics.bindJobs(controller.jobs::stalledSeconds);
     metrics.bindApiKeys(controller.expiringKeys::count);
     metrics.bindTenants(process.feed::current);
-    var unused = process.feed.subscribe(metrics.bindGroups());
+    var _ = process.feed.subscribe(metrics.bindGroups());
     MemberChangeMetrics memberChanges = new MemberChangeMetrics(process.registry);
-    var unusedToo = process.feed.subscribe(memberChanges::follow);
+    var _ = process.feed.subscribe(memberChanges::follow);
     controller.catalog.onCommit(memberChanges::committed);
     metrics.bindRaft(config.raft().snapshotLogBytes(), controller::missingNodes);
     metrics.bindBackups(

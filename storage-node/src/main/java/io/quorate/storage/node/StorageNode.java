@@ -283,7 +283,7 @@ public final class StorageNode {
     local.scrubber.close();
     controller.stop();
     // Cuts need the scheduler, and the leaders that the handover is about to move.
-    var unused = controller.recorder.recordBeforeTransfer().toCompletableFuture().join();
+    var _ = controller.recorder.recordBeforeTransfer().toCompletableFuture().join();
     process.scheduler.shutdown();
     process.fileSaver.shutdown();
     LeadershipHandover.transferAll(local.replicas);

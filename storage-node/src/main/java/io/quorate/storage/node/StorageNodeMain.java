@@ -107,7 +107,7 @@ public final class StorageNodeMain {
     ElasticHeap.start();
     StorageNode node = StorageNode.start(config);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, 0), "stop"));
-    var unused =
+    var _ =
         node.refusal()
             .thenAcceptAsync(
                 reason -> {

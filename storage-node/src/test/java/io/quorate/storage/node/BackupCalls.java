@@ -69,7 +69,7 @@ abstract class BackupCalls {
     int shard = Shards.shardOf(bytes, tenant(tenantName).getShards());
     Operation delete =
         new Operation.Delete(route.getTenantId(), shard, route.getEpoch(), Condition.ALWAYS, bytes);
-    var unused =
+    var _ =
         TestCluster.eventually(
             20_000,
             "deletion",
@@ -152,7 +152,7 @@ abstract class BackupCalls {
 
   /** Leaderships move soon after the start. */
   static void put(String tenantName, Map<String, String> keys, Lifetime lifetime) {
-    var unused = TestCluster.eventually(20_000, "write", () -> putOnce(tenantName, keys, lifetime));
+    var _ = TestCluster.eventually(20_000, "write", () -> putOnce(tenantName, keys, lifetime));
   }
 
   static int putOnce(String tenantName, Map<String, String> keys, Lifetime lifetime) {

@@ -56,7 +56,7 @@ class CatalogArchiveTest extends BackupCalls {
       changeUsers("system", users -> users.getDeleteUserBuilder().setUsername("admin"));
       ms = awaitArchive(backupId);
       createUser("system", "late", "admin");
-      var unusedLater = awaitArchive(backupId);
+      var _ = awaitArchive(backupId);
       old.stopAll();
 
       try (TestCluster next =
@@ -91,14 +91,14 @@ class CatalogArchiveTest extends BackupCalls {
           .setTenant(tenant)
           .addRoles("owner");
     }
-    var unused = change(CatalogChange.newBuilder().setPutIssuer(issuer));
+    var _ = change(CatalogChange.newBuilder().setPutIssuer(issuer));
     return succeeded(create("system")).getBackup().getBackupId();
   }
 
   private static void changeEverything() {
     changeUsers("kept", users -> users.getDeleteUserBuilder().setUsername("leaked"));
     createUser("kept", "new", "reader");
-    var unusedDeletion =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setDeleteTenant(DeleteTenantRequest.newBuilder().setName("default")));
@@ -110,21 +110,20 @@ class CatalogArchiveTest extends BackupCalls {
                 .noneMatch(tenant -> tenant.getName().equals("default")));
     newTenant("default", "g1");
     for (int i = 0; i < 2; i++) {
-      var unusedGroup =
+      var _ =
           change(
               CatalogChange.newBuilder()
                   .setCreateGroup(CreateGroupRequest.newBuilder().addVoters("n1")));
     }
     newTenant("in-new-group", "g2");
     newTenant("in-removed-group", "g3");
-    var unusedSharing = change(CatalogChange.newBuilder().setShareGroups("in-removed-group"));
-    var unusedRemoval =
+    var _ = change(CatalogChange.newBuilder().setShareGroups("in-removed-group"));
+    var _ =
         run(
             CatalogChange.newBuilder()
                 .setRemoveGroup(RemoveGroupRequest.newBuilder().setGroupId("g3").setTarget("g1")));
     put("in-removed-group", Map.of("moved", "yes"), Lifetime.FOREVER);
-    var unusedCopy =
-        succeeded(restore(succeeded(create("kept")).getBackup().getBackupId(), "copy", 4));
+    var _ = succeeded(restore(succeeded(create("kept")).getBackup().getBackupId(), "copy", 4));
   }
 
   private static void assertRestored() {
@@ -167,7 +166,7 @@ class CatalogArchiveTest extends BackupCalls {
   private static void newTenant(String name, String groupId) {
     CreateTenantRequest.Builder tenant =
         CreateTenantRequest.newBuilder().setName(name).setShards(4);
-    var unused = createTenant(groupId.equals("g1") ? tenant : tenant.addAllowedGroups(groupId));
+    var _ = createTenant(groupId.equals("g1") ? tenant : tenant.addAllowedGroups(groupId));
     TestCluster.eventually(20_000, "routes", () -> routes(tenant(name)).get(0));
     put(name, Map.of("name", name), Lifetime.FOREVER);
   }
@@ -182,7 +181,7 @@ class CatalogArchiveTest extends BackupCalls {
   private static void changeUsers(String tenant, Consumer<IdentityChange.Builder> request) {
     IdentityChange.Builder users = IdentityChange.newBuilder().setTenant(tenant);
     request.accept(users);
-    var unused = change(CatalogChange.newBuilder().setIdentity(users));
+    var _ = change(CatalogChange.newBuilder().setIdentity(users));
   }
 
   private static List<String> users(String tenant) {

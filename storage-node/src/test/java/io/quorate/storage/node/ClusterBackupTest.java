@@ -141,7 +141,7 @@ class ClusterBackupTest extends BackupCalls {
             .changeOnce(CatalogChange.newBuilder().setChangeVersionRule(rule.setVersions(10)))
             .getTenant();
     String backupId = succeeded(create("ruled")).getBackup().getBackupId();
-    var unused =
+    var _ =
         operator.changeOnce(CatalogChange.newBuilder().setChangeVersionRule(rule.clearVersions()));
 
     succeeded(restore(backupId, "ruled-copy", 1));
@@ -155,9 +155,9 @@ class ClusterBackupTest extends BackupCalls {
   void aRestoreCountsEachKeyOnce() {
     Map<String, String> keys = new TreeMap<>();
     IntStream.range(0, 200).forEach(i -> keys.put("key" + i, "value" + i));
-    var unused = createTenant("counted", 16);
-    unused = createTenant("neighbour", 1);
-    unused = createTenant("recounted", 16);
+    var _ = createTenant("counted", 16);
+    var _ = createTenant("neighbour", 1);
+    var _ = createTenant("recounted", 16);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("recounted")).get(0));
     put("counted", keys, Lifetime.FOREVER);
     put("neighbour", Map.of("a", "x"), Lifetime.FOREVER);
@@ -202,8 +202,8 @@ class ClusterBackupTest extends BackupCalls {
   void aRestoreIntoOtherShardsStartsOverAfterAnInterruption() {
     Map<String, String> keys = new TreeMap<>();
     IntStream.range(0, 2_000).forEach(i -> keys.put("key" + i, "value" + i));
-    var unused = createTenant("narrow", 2);
-    unused = createTenant("wide", 8);
+    var _ = createTenant("narrow", 2);
+    var _ = createTenant("wide", 8);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("wide")).get(0));
     put("narrow", keys, Lifetime.FOREVER);
     BackupWork work =
@@ -268,7 +268,7 @@ class ClusterBackupTest extends BackupCalls {
   /** A manifest of the earlier version, with parts of this one. */
   @Test
   void aBackupThatWasMadeDuringAnUpgradeIsRestored() throws Exception {
-    var unused = createTenant("upgraded", 4);
+    var _ = createTenant("upgraded", 4);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("upgraded")).get(0));
     put("upgraded", Map.of("a", "1", "b", "2", "c", "3"), Lifetime.FOREVER);
     String backupId = ended(create("upgraded")).getBackup().getBackupId();
@@ -305,20 +305,20 @@ class ClusterBackupTest extends BackupCalls {
 
   @Test
   void aScheduledBackupIsTried() {
-    var unusedTenant = createTenant("scheduled", 4);
+    var _ = createTenant("scheduled", 4);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("scheduled")).get(0));
     put("scheduled", Map.of("a", "b", "c", "d"), Lifetime.FOREVER);
     ScheduleBackupsRequest.Builder schedule = ScheduleBackupsRequest.newBuilder();
     schedule.setTenant("scheduled").getScheduleBuilder().setCron("* * * * *").setTimeZone("UTC");
     schedule.getScheduleBuilder().setKeep(1).setTrial(true);
-    var unused =
+    var _ =
         cluster.callMeta(
             Methods.CATALOG_CHANGE,
             CatalogChange.newBuilder()
                 .setActor(Actor.newBuilder().setSubject("test"))
                 .setScheduleBackups(schedule)
                 .build());
-    var unusedJob =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setCreateBackup(
@@ -333,7 +333,7 @@ class ClusterBackupTest extends BackupCalls {
                     .findFirst()
                     .orElseThrow());
     assertThat(trial.getResult()).as(trial.getError()).isEqualTo("ok");
-    var unusedToo =
+    var _ =
         cluster.callMeta(
             Methods.CATALOG_CHANGE,
             CatalogChange.newBuilder()
@@ -387,7 +387,7 @@ class ClusterBackupTest extends BackupCalls {
   /** A tenant's writes are recorded with their revisions, and restored as of moments in between. */
   @Test
   void aTenantIsRestoredToAnyMoment() throws Exception {
-    var unused = createTenant("recorded", 1);
+    var _ = createTenant("recorded", 1);
     ShardRangeRecord route =
         TestCluster.eventually(20_000, "routes", () -> routes(tenant("recorded")).get(0));
     Random random = new Random(7);
@@ -418,7 +418,7 @@ class ClusterBackupTest extends BackupCalls {
     long last = latest.getBackup().getCut().getAtMs();
     assertThat(contents("all")).isEqualTo(state);
     put("recorded", Map.of("key/1", "x", "key/new", "x"), Lifetime.FOREVER);
-    var unusedJob =
+    var _ =
         restoreInPlace(
             RestoreInPlaceRequest.newBuilder()
                 .setBackupId(backupId)
@@ -530,17 +530,17 @@ class ClusterBackupTest extends BackupCalls {
   @Test
   void aClusterIsRestoredIntoANewOne(@TempDir Path elsewhere) throws Exception {
     put("default", Map.of("a", "default's"), Lifetime.FOREVER);
-    var unused = createTenant("other", 4);
+    var _ = createTenant("other", 4);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("other")).get(0));
     put("other", Map.of("a", "other's", "b", "x"), Lifetime.FOREVER);
-    var unusedJob =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setSuspendTenant(
                     SuspendTenantRequest.newBuilder().setName("other").setSuspended(true)));
     CreateTenantRequest.Builder newest = CreateTenantRequest.newBuilder().setName("newest");
     newest.setShards(4).getOwnerBuilder().setUsername("ann").setPasswordHash("x");
-    var unusedNewest = createTenant(newest);
+    var _ = createTenant(newest);
     int newestId = tenant("newest").getTenantId();
     SortedMap<String, String> before = contents("default");
     String backupId = ended(create("system")).getBackup().getBackupId();
@@ -600,7 +600,7 @@ class ClusterBackupTest extends BackupCalls {
 
   @Test
   void aTenantIsRestoredInPlaceAndBack() throws Exception {
-    var unused = createTenant("edited", 4);
+    var _ = createTenant("edited", 4);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("edited")).get(0));
     SortedMap<String, String> before = new TreeMap<>();
     for (int i = 0; i < 500; i++) {
@@ -624,14 +624,13 @@ class ClusterBackupTest extends BackupCalls {
     before.put("other", "y");
     assertThat(contents("edited")).isEqualTo(before);
 
-    var unusedJob =
-        restoreInPlace(restore.clearPrefix().setBackupId(job.getBackup().getBackupId()));
+    var _ = restoreInPlace(restore.clearPrefix().setBackupId(job.getBackup().getBackupId()));
     assertThat(contents("edited")).isEqualTo(edited);
   }
 
   @Test
   void aPreviewThatRunsOutOfTimeSaysSoAndOneOfAbsentShardsFails() throws Exception {
-    var unused = createTenant("previewed", 1);
+    var _ = createTenant("previewed", 1);
     ShardRangeRecord route =
         TestCluster.eventually(20_000, "routes", () -> routes(tenant("previewed")).get(0));
     put("previewed", Map.of("a", "1"), Lifetime.FOREVER);
@@ -661,14 +660,14 @@ class ClusterBackupTest extends BackupCalls {
 
   @Test
   void aRestoreInPlaceRestoresAChangedTtl() throws Exception {
-    var unused = createTenant("timed", 1);
+    var _ = createTenant("timed", 1);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("timed")).get(0));
     put("timed", Map.of("shortened", "x", "unchanged", "x"), Lifetime.ofTtl(86_400_000));
     BackupWork backup = ended(create("timed")).getBackup();
     String backupId = backup.getBackupId();
     put("timed", Map.of("shortened", "x"), Lifetime.ofTtl(3_600_000));
 
-    var unusedJob =
+    var _ =
         restoreInPlace(RestoreInPlaceRequest.newBuilder().setBackupId(backupId).setTenant("timed"));
     ShardRangeRecord route = route("timed", "shortened");
     byte[] shortened =
@@ -691,7 +690,7 @@ class ClusterBackupTest extends BackupCalls {
   /** The present keys were saved before it: what came later is nowhere else. */
   @Test
   void whatIsWrittenDuringARestoreInPlaceStays() throws Exception {
-    var unused = createTenant("raced", 1);
+    var _ = createTenant("raced", 1);
     ShardRangeRecord route =
         TestCluster.eventually(20_000, "routes", () -> routes(tenant("raced")).get(0));
     put(
@@ -750,7 +749,7 @@ class ClusterBackupTest extends BackupCalls {
 
   @Test
   void aRestoreInPlaceAppliesMoreChangesThanFitIntoMemory() {
-    var unused = createTenant("busy", 4);
+    var _ = createTenant("busy", 4);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("busy")).get(0));
     put("busy", Map.of("a", "before", "b", "before", "c", "before"), Lifetime.FOREVER);
     String backupId = ended(create("busy")).getBackup().getBackupId();
@@ -784,13 +783,13 @@ class ClusterBackupTest extends BackupCalls {
 
   @Test
   void aRestoreInPlaceLeavesTheCompactionKeyOfKubernetesAlone() {
-    var unused = createTenant("plane", 1);
+    var _ = createTenant("plane", 1);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("plane")).get(0));
     put("plane", Map.of("a", "1"), Lifetime.FOREVER);
     String backupId = ended(create("plane")).getBackup().getBackupId();
     put("plane", Map.of("a", "2", "compact_rev_key", "7"), Lifetime.FOREVER);
 
-    var unusedJob =
+    var _ =
         restoreInPlace(RestoreInPlaceRequest.newBuilder().setBackupId(backupId).setTenant("plane"));
 
     assertThat(contents("plane")).isEqualTo(Map.of("a", "1", "compact_rev_key", "7"));
@@ -800,7 +799,7 @@ class ClusterBackupTest extends BackupCalls {
   void aGroupIsRestoredInPlaceForAllTenants() throws Exception {
     List<String> tenants = List.of("neighbour-1", "neighbour-2");
     for (String tenant : tenants) {
-      var unused = createTenant(tenant, 4);
+      var _ = createTenant(tenant, 4);
       TestCluster.eventually(20_000, "routes", () -> routes(tenant(tenant)).get(0));
     }
     SortedMap<String, String> expected = new TreeMap<>();
@@ -820,7 +819,7 @@ class ClusterBackupTest extends BackupCalls {
     expected.replaceAll((key, value) -> "after");
     tenants.forEach(tenant -> put(tenant, expected, Lifetime.FOREVER));
 
-    var unusedJob =
+    var _ =
         restoreInPlace(
             RestoreInPlaceRequest.newBuilder().setBackupId(made.backupId()).setGroup("g1"));
     for (String tenant : tenants) {

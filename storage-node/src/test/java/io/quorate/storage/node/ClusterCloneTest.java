@@ -46,7 +46,7 @@ class ClusterCloneTest extends BackupCalls {
     NODES.forEach(cluster::move);
     cluster.startAndAwaitReady();
 
-    var unused = scheduledBackup();
+    var _ = scheduledBackup();
     String newest = scheduledBackup();
 
     assertThat(list("")).extracting(BackupInfo::backupId).containsExactly(newest, first);
@@ -85,7 +85,7 @@ class ClusterCloneTest extends BackupCalls {
     schedule.setTenant("default").getScheduleBuilder().setCron("0 3 29 2 *").setKeep(1);
     schedule.getScheduleBuilder().setTimeZone("UTC");
     ClusterOperator operator = new ClusterOperator(cluster);
-    var unused = operator.change(CatalogChange.newBuilder().setScheduleBackups(schedule));
+    var _ = operator.change(CatalogChange.newBuilder().setScheduleBackups(schedule));
     JobRecord job =
         operator.run(
             CatalogChange.newBuilder()

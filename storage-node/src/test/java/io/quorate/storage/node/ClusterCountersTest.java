@@ -80,7 +80,7 @@ class ClusterCountersTest {
 
     // n2 knows nothing of the first recovery.
     operator.recoverMeta("n2");
-    var unused = operator.recover("g1", "n2");
+    var _ = operator.recover("g1", "n2");
     issue(1).assertAbove(lostAgain);
   }
 
@@ -101,13 +101,13 @@ class ClusterCountersTest {
   @Test
   void aCatalogThatMissedEpochsKeepsUnknownReplicasAndEndsItsJobs() throws IOException {
     start(create("four", 4).patient());
-    var unused = operator.setVoters("g1", List.of("n2"));
+    var _ = operator.setVoters("g1", List.of("n2"));
     long written = operator.put("only on n4");
     operator.awaitCaughtUp("meta", "n1");
     cluster.stop("n1");
     // n4 deletes a replica and gets another, at epochs that n1 never sees.
     for (String nodeId : List.of("n4", "n2", "n4")) {
-      unused = operator.setVoters("g1", List.of(nodeId));
+      var _ = operator.setVoters("g1", List.of(nodeId));
     }
     long lostEpoch = operator.catalog().getEpoch();
     List.of("n2", "n3").forEach(cluster::stop);
@@ -118,7 +118,7 @@ class ClusterCountersTest {
         30_000,
         "real members of g1 in the catalog",
         () -> assertThat(operator.group("g1").getReplicasList()).containsExactly("n4"));
-    unused = operator.setVoters("meta", List.of("n1", "n4"));
+    var _ = operator.setVoters("meta", List.of("n1", "n4"));
     assertThat(cluster.replica("n4", "g1").getRevision()).isGreaterThanOrEqualTo(written);
   }
 
@@ -129,7 +129,7 @@ class ClusterCountersTest {
     cluster.join("n4", operator.joinToken());
     awaitListed("n4");
     var unusedJob = operator.setVoters("g1", List.of("n1", "n4"));
-    var unused = operator.put("unknown to n3");
+    var _ = operator.put("unknown to n3");
     cluster.stopAll();
 
     operator.recoverMeta("n3");
@@ -166,7 +166,7 @@ class ClusterCountersTest {
   void aRestoredClusterContinuesAboveTheLostOneAndItsRecoveries() throws IOException {
     TestCluster old = create("old", 3).patient();
     start(old);
-    var unused = operator.put("backed up");
+    var _ = operator.put("backed up");
     JobRecord backup =
         operator.run(
             CatalogChange.newBuilder()

@@ -120,7 +120,7 @@ class ClusterMembersTest {
     long term = cluster.replica(only, "g1").getTerm();
     cluster.stop(only);
 
-    var unused =
+    var _ =
         change(operator.group("g1"), WantedMembers.newBuilder().addVoters(only).addVoters(spare));
 
     ReplicaStatus added =
@@ -176,7 +176,7 @@ class ClusterMembersTest {
                 .code())
         .isEqualTo("change_in_progress");
 
-    var unused =
+    var _ =
         operator.changeOnce(
             CatalogChange.newBuilder()
                 .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())));
@@ -362,7 +362,7 @@ class ClusterMembersTest {
   }
 
   private void remove(String nodeId) {
-    var unused =
+    var _ =
         operator.changeOnce(
             CatalogChange.newBuilder()
                 .setRemoveNode(RemoveNodeRequest.newBuilder().setNodeId(nodeId)));

@@ -73,7 +73,7 @@ class ClusterRestoreTest extends BackupCalls {
   }
 
   private static void newTenant(String name) {
-    var unused = createTenant(name, 4);
+    var _ = createTenant(name, 4);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant(name)).get(0));
   }
 
@@ -87,7 +87,7 @@ class ClusterRestoreTest extends BackupCalls {
 
   private static SortedMap<String, String> restored(BackupInfo backup, long ms) {
     String into = "copy" + names.size();
-    var unused = succeeded(restoreAt(backup, into, ms));
+    var _ = succeeded(restoreAt(backup, into, ms));
     return contents(into);
   }
 
@@ -154,7 +154,7 @@ class ClusterRestoreTest extends BackupCalls {
                     RestoreInPlaceRequest.newBuilder()
                         .setBackupId(backup.backupId())
                         .setTenant("raced")));
-    var unusedOutcome = outcome(group.propose(new Command.Data(put)).toCompletableFuture().join());
+    var _ = outcome(group.propose(new Command.Data(put)).toCompletableFuture().join());
     assertThat(succeeded(job).getOverwrite().getCut().getAtMs())
         .isEqualTo(Instant.parse(backup.stateAt()).toEpochMilli());
     assertThat(contents("raced")).containsOnlyKeys("after");
@@ -165,7 +165,7 @@ class ClusterRestoreTest extends BackupCalls {
     newTenant("deleted");
     BackupInfo backup = backUp("deleted");
     put("deleted", "key", "last");
-    var unused =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setDeleteTenant(DeleteTenantRequest.newBuilder().setName("deleted")));
@@ -235,7 +235,7 @@ class ClusterRestoreTest extends BackupCalls {
 
     Files.move(cluster.backups(), directory.resolve("lost"));
     Files.createDirectory(cluster.backups());
-    var unused =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setAdoptBackupStore(AdoptBackupStoreRequest.getDefaultInstance()));

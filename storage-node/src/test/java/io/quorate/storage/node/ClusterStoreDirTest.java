@@ -84,7 +84,7 @@ class ClusterStoreDirTest {
       DurableFiles.deleteTree(directory.resolve("stores"));
       useStoreDirOf(cluster, survivor);
       operator.recoverMeta(survivor);
-      var unused = operator.recover("g1", survivor);
+      var _ = operator.recover("g1", survivor);
 
       assertThat(operator.value()).isEqualTo("kept");
       assertThat(operator.put("new")).isGreaterThan(revision + (1L << 32));
@@ -95,7 +95,7 @@ class ClusterStoreDirTest {
 
   private void useStoreDirOf(TestCluster cluster, String nodeId) throws IOException {
     Path stores = Files.createDirectories(directory.resolve("stores").resolve(nodeId));
-    var unused = cluster.with("QUORATE_NODE_STORE_DIR", stores.toString());
+    var _ = cluster.with("QUORATE_NODE_STORE_DIR", stores.toString());
   }
 
   private void startWithStoreDirs(TestCluster cluster) throws IOException {

@@ -271,7 +271,7 @@ class ErasureTest {
       for (String nodeId : cluster.runningNodes()) {
         Group group = cluster.group(nodeId, groupId).orElseThrow();
         Await.until(() -> group.machine().appliedIndex() >= index);
-        var unused =
+        var _ =
             TestCluster.eventually(
                 PATIENCE_MS,
                 "snapshot",

@@ -72,7 +72,7 @@ final class FoundingTest {
     String clusterId = cluster.catalog("n1").getCluster().getClusterId();
     cluster.join("n4", operator.joinToken());
     cluster.awaitReady();
-    var unused = operator.setVoters("g1", List.of("n1", "n4"));
+    var _ = operator.setVoters("g1", List.of("n1", "n4"));
     List<String> initial = List.of("n1", "n2", "n3");
     initial.forEach(cluster::stop);
     for (String nodeId : initial) {

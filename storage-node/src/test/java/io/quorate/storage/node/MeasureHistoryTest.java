@@ -41,7 +41,7 @@ class MeasureHistoryTest {
           .setTenantId(2)
           .setNanos(Duration.ofHours(1).toNanos());
 
-      var unused = cluster.call("n1", Methods.NODE_REPORT_WAITS, report.build());
+      var _ = cluster.call("n1", Methods.NODE_REPORT_WAITS, report.build());
 
       assertThat(measure(cluster, 2).getWorkOrThrow("g1").getMeanWaitSeconds()).isGreaterThan(60);
       assertThat(measure(cluster, 3).getWorkOrThrow("g1").getMeanWaitSeconds()).isZero();

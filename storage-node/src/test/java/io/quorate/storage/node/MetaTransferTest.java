@@ -36,7 +36,7 @@ class MetaTransferTest extends BackupCalls {
     // A group without a leader would be a gap of its own.
     new ClusterOperator(cluster).setVoters("g1", List.of("n3"));
     transferTo("n1");
-    var unused = succeeded(create("default"));
+    var _ = succeeded(create("default"));
   }
 
   @AfterEach
@@ -78,7 +78,7 @@ class MetaTransferTest extends BackupCalls {
   private static void transferTo(String nodeId) {
     TransferLeaderRequest request =
         TransferLeaderRequest.newBuilder().setGroupId("meta").setTargetNodeId(nodeId).build();
-    var unused =
+    var _ =
         TestCluster.eventually(
             20_000, "transfer", () -> cluster.callMeta(Methods.NODE_TRANSFER_LEADER, request));
   }

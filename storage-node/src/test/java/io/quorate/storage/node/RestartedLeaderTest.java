@@ -32,7 +32,7 @@ class RestartedLeaderTest {
       CatalogChange.Builder change = CatalogChange.newBuilder();
       change.getUpdateTenantBuilder().setName("default").getStorageQuotaBuilder().setMaxKeys(2);
       change.getUpdateTenantBuilder().getRatesBuilder().setLeases(1);
-      var unused = operator.change(change);
+      var _ = operator.change(change);
       Await.until(() ->
           cluster.catalog("n3").getTenantsList().stream()
               .anyMatch(tenant -> tenant.hasStorageQuota()));

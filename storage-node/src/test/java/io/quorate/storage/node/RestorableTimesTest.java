@@ -80,7 +80,7 @@ class RestorableTimesTest extends BackupCalls {
     cluster.startAndAwaitReady();
     store = new BackupStore(cluster.config("n1").backup());
     store.keepLedger(System::currentTimeMillis);
-    var unused = createTenant("solo", 1);
+    var _ = createTenant("solo", 1);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("solo")).get(0));
     for (String subject : List.of("system", "default", "system", "solo")) {
       backups.add(list(succeeded(create(subject)).getBackup().getBackupId()).get(0));
@@ -195,7 +195,7 @@ class RestorableTimesTest extends BackupCalls {
       }
       if (tenantId != 0 && fromMs <= toMs) {
         long ms = random.nextBoolean() ? toMs : fromMs + random.nextLong(toMs - fromMs + 1);
-        var unused = assertRestores(tenant, range.backupId(), ms);
+        var _ = assertRestores(tenant, range.backupId(), ms);
       }
     }
   }
@@ -357,7 +357,7 @@ class RestorableTimesTest extends BackupCalls {
     }
 
     assertThat(cluster.catalog().getEpoch()).as("the routes are unchanged").isEqualTo(epoch);
-    var unused = cluster.callMeta(Methods.NODE_DELETE_BACKUP, backup(groupBackup));
+    var _ = cluster.callMeta(Methods.NODE_DELETE_BACKUP, backup(groupBackup));
   }
 
   private static JobRecord tested(String backupId) {

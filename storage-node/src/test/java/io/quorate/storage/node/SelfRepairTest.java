@@ -133,7 +133,7 @@ class SelfRepairTest {
     write("value in a snapshot");
     String follower = cluster.leaderOf("g1").equals("n1") ? "n2" : "n1";
     Group before = cluster.group(follower, "g1").orElseThrow();
-    var unused =
+    var _ =
         TestCluster.eventually(
             PATIENCE_MS, "snapshot", () -> before.replica().snapshot().toCompletableFuture().get());
     flip(follower, ".qsnap", "g1");
@@ -177,7 +177,7 @@ class SelfRepairTest {
   }
 
   private static void lead(String nodeId) {
-    var unused =
+    var _ =
         TestCluster.eventually(
             PATIENCE_MS,
             "transfer",
@@ -215,8 +215,7 @@ class SelfRepairTest {
 
   private static ScrubStatus scrub(String nodeId) {
     ScrubRequest status = ScrubRequest.newBuilder().setGroupId("g1").build();
-    var unused =
-        cluster.call(nodeId, Methods.NODE_SCRUB, status.toBuilder().setStart(true).build());
+    var _ = cluster.call(nodeId, Methods.NODE_SCRUB, status.toBuilder().setStart(true).build());
     return TestCluster.eventually(
         PATIENCE_MS,
         "end of the scrub",

@@ -130,7 +130,7 @@ final class SeveralGroupsTest {
         () -> {
           String leader = cluster.leaderOf(groupId);
           if (!leader.equals(nodeId)) {
-            var unused = cluster.call(leader, Methods.NODE_TRANSFER_LEADER, transfer);
+            var _ = cluster.call(leader, Methods.NODE_TRANSFER_LEADER, transfer);
           }
           return assertThat(
                   cluster.runningNodes().stream()
@@ -150,7 +150,7 @@ final class SeveralGroupsTest {
     String address = start;
     while (visited.add(address)) {
       try {
-        var unused = cluster.calls().first(address, method, request, owner);
+        var _ = cluster.calls().first(address, method, request, owner);
         return OK;
       } catch (Refused refused) {
         if (refused.status == GrpcStatus.UNIMPLEMENTED) {

@@ -159,7 +159,7 @@ final class TakeoverTest {
         () -> assertThat(findings("n3")).contains("cluster_replaced"));
 
     files(key).write(takeover());
-    var unused =
+    var _ =
         TestCluster.eventually(
             20_000,
             "undo",
@@ -230,7 +230,7 @@ final class TakeoverTest {
         "answer",
         () -> {
           try {
-            var unused = operator.callAsWriter(PublicMethods.KV_PUT, put);
+            var _ = operator.callAsWriter(PublicMethods.KV_PUT, put);
             return "ok";
           } catch (NodeCalls.Refused e) {
             assertThat(e.code()).isEqualTo("cluster_replaced");

@@ -76,7 +76,7 @@ final class BackgroundWrites {
     Histogram nanos = new Histogram(3);
     for (long left = length.dividedBy(SLICE); left > 0; left--) {
       nanos.add(run(SLICE));
-      var unused = jobs.get(ended.job().required("job_id").asText());
+      var _ = jobs.get(ended.job().required("job_id").asText());
     }
     return nanos;
   }

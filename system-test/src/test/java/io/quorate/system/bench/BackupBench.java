@@ -47,7 +47,7 @@ final class BackupBench extends Benchmark {
       // What the filling has left to write would delay the writes that are measured.
       WriteBack.await();
       runJobs(cluster);
-      var unused =
+      var _ =
           client(cluster, "system", "admin", cluster.password())
               .admin()
               .call(new CreateUser("ada", List.of("owner"), PASSWORD, false, "restored"));
@@ -96,7 +96,7 @@ final class BackupBench extends Benchmark {
       DevCluster cluster, String tenant, String user, String password) {
     QuorateClient client =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
-    var unused = client.auth().login(tenant, user, password);
+    var _ = client.auth().login(tenant, user, password);
     return client;
   }
 }

@@ -34,7 +34,7 @@ abstract class BenchmarkCommand implements Callable<Integer> {
     }
     ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
     AtomicInteger minutes = new AtomicInteger();
-    var unused =
+    var _ =
         clock.scheduleAtFixedRate(
             () -> System.out.println("[" + minutes.incrementAndGet() + " min]"),
             1,

@@ -44,7 +44,7 @@ public final class CpuMeter {
 
   /** Waits until processes have finished their background work. */
   static void awaitIdle(Map<String, Long> pids) throws InterruptedException {
-    var unused =
+    var _ =
         Await.until(
             "the servers are idle",
             () -> {

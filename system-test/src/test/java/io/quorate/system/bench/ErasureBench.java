@@ -116,8 +116,8 @@ final class ErasureBench extends Benchmark {
     if (cluster.admin().dataGroups().size() != 1) {
       throw new AssertionError("a part of the data was moved to another group");
     }
-    var unusedGroups = cluster.awaitAgreement();
-    var unusedEnd = cluster.stop().orFail();
+    var _ = cluster.awaitAgreement();
+    var _ = cluster.stop().orFail();
     List<String> left = filesWith(cluster, secret);
     if (!left.isEmpty()) {
       throw new AssertionError("the purged value is still in " + left);

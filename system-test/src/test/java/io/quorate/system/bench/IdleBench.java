@@ -91,7 +91,7 @@ final class IdleBench extends Benchmark {
     DevCluster cluster = DevCluster.start(name, new DevCluster.Options(groups, environment));
     // A gateway opens its data streams at the first request, and keeps them.
     try (var client = cluster.client("default")) {
-      var unused = client.kv().put("key", new byte[1]);
+      var _ = client.kv().put("key", new byte[1]);
     }
     return new QuorateSide(cluster);
   }

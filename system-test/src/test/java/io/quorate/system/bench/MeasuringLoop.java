@@ -89,7 +89,7 @@ public final class MeasuringLoop {
     boolean isWarm = WarmUp.run(subject, warmUpLimit());
     if (profile.isEnabled() && subject.hasCompilers()) {
       // The profiler costs CPU time, so its turn is not among the measured ones.
-      var unused =
+      var _ =
           profile.run(
               title + ", " + subject.name(),
               subject.pids(),

@@ -70,7 +70,7 @@ final class NoisyBench extends Benchmark {
     TenantLoad slow = TenantLoad.create(cluster, "slow", "{}");
     storeLarge(cluster, slow);
     Duration slice = loop.plan().length();
-    var unusedFilling =
+    var _ =
         quiet.run(cluster.url(), LoadPlans.filling(TenantLoad.PUTS_AND_GETS, QUIET_CONNECTIONS));
     boolean isWarm =
         loop.warmUp(

@@ -41,7 +41,7 @@ public final class QuorateSide implements Side {
     this.url = cluster.url();
     this.etcdUrl = cluster.etcdUrl();
     this.client = cluster.clientBuilder().timeout(BATCH_TIMEOUT).build();
-    var unused = client.auth().login("default", "admin", cluster.password());
+    var _ = client.auth().login("default", "admin", cluster.password());
     this.credentials = new RenewedToken(client.auth()::accessToken, System.err::println);
   }
 

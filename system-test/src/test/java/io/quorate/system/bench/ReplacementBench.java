@@ -47,8 +47,7 @@ final class ReplacementBench extends Benchmark {
     DevCluster.Options options = new DevCluster.Options(3, GROUPS, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("replacement", options)) {
       Workload large = LoadSpec.workload(Mix.PUTS, (megabytes << 20) / LARGE_BYTES, LARGE_BYTES);
-      var unusedFilling =
-          TenantLoad.ofDefault(cluster).run(cluster.url(), LoadPlans.filling(large, 4));
+      var _ = TenantLoad.ofDefault(cluster).run(cluster.url(), LoadPlans.filling(large, 4));
       cluster.grow(4);
       // It has cores of its own elsewhere; here it gets what the others leave. Linux shares the CPU
       // among sessions first, and each server has one.

@@ -85,7 +85,7 @@ final class RestartBench extends Benchmark {
     if (maintenance.status() != 200) {
       throw new IOException(maintenance.text());
     }
-    var unused =
+    var _ =
         Await.until(
             "n2 leads nothing",
             Await.PATIENCE,

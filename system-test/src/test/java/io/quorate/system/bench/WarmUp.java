@@ -42,7 +42,7 @@ final class WarmUp {
   static boolean run(Subject subject, Duration limit) throws IOException, InterruptedException {
     System.out.println("warming up " + subject.name());
     if (!subject.hasCompilers()) {
-      var unused = subject.run(SLICE);
+      var _ = subject.run(SLICE);
       return true;
     }
     WarmUp warmUp = new WarmUp();

@@ -41,7 +41,7 @@ final class ZonedCluster implements AutoCloseable {
     this.cluster = cluster;
     this.staff = newClient();
     String password = Files.readString(cluster.passwordFile()).strip();
-    var unused = staff.auth().login("system", "admin", password);
+    var _ = staff.auth().login("system", "admin", password);
     cluster.admin(GATEWAY).send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
   }
 
@@ -75,7 +75,7 @@ final class ZonedCluster implements AutoCloseable {
 
   QuorateClient signIn(String apiKey) {
     QuorateClient client = newClient();
-    var unused = client.auth().loginWithApiKey(apiKey);
+    var _ = client.auth().loginWithApiKey(apiKey);
     return client;
   }
 

@@ -73,7 +73,7 @@ final class ApiServer implements AutoCloseable {
   }
 
   void awaitReady() throws InterruptedException {
-    var unused =
+    var _ =
         Await.until(
             "the API server is ready",
             Duration.ofMinutes(4),

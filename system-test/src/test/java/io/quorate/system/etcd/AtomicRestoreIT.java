@@ -94,7 +94,7 @@ class AtomicRestoreIT {
       Await.untilTrue(
           "the job has written", () -> etcd.cluster().admin().group("g1").revision() > paused + 10);
 
-      var unused = jobs.staff().admin().call(new CancelJob(job.jobId()));
+      var _ = jobs.staff().admin().call(new CancelJob(job.jobId()));
 
       assertThat(jobs.awaitEnd(job).state()).isEqualTo("cancelled");
       tenant.requireReload(CURRENT);
@@ -111,7 +111,7 @@ class AtomicRestoreIT {
     try (Tenant tenant = new Tenant("reverted");
         QuorateClient owner =
             etcd.cluster().clientBuilder().timeout(Duration.ofMinutes(2)).build()) {
-      var unused = owner.auth().login("reverted", "ann", EtcdCluster.PASSWORD);
+      var _ = owner.auth().login("reverted", "ann", EtcdCluster.PASSWORD);
 
       jobs.awaitOk(revert(owner, tenant.savedRevision));
       tenant.requireReload(SAVED);
@@ -129,7 +129,7 @@ class AtomicRestoreIT {
               "kv revert --prefix k/ --before g1:" + tenant.savedRevision + " --online --yes")
           .orFail();
       tenant.requireEvents(CURRENT_KEYS);
-      var unused = tenant.fill(SAVED_KEYS, "again");
+      var _ = tenant.fill(SAVED_KEYS, "again");
       tenant.requireEvents(SAVED_KEYS);
 
       etcd.staff("restore in-place " + tenant.backup + " online --online --yes").orFail();

@@ -43,7 +43,7 @@ final class ConfigMapWriter {
 
   void awaitMore() throws InterruptedException {
     int wanted = created.get() + SOME;
-    var unused = Await.until("config maps are created", created::get, count -> count >= wanted);
+    var _ = Await.until("config maps are created", created::get, count -> count >= wanted);
   }
 
   void awaitAllCached() throws InterruptedException {

@@ -39,7 +39,7 @@ final class Differences {
     } else if (builder instanceof LeaseLeasesResponse.Builder leases) {
       var sorted =
           leases.getLeasesList().stream()
-              .sorted(Comparator.comparing(LeaseLeasesResponse.Status::getID))
+              .sorted(Comparator.comparingLong(LeaseLeasesResponse.Status::getID))
               .toList();
       leases.clearLeases().addAllLeases(sorted);
     }
@@ -87,7 +87,7 @@ final class Differences {
                 ? event.toBuilder().clearPrevKv().build()
                 : event)
         .sorted(
-            Comparator.comparing((Event event) -> event.getKv().getModRevision())
+            Comparator.comparingLong((Event event) -> event.getKv().getModRevision())
                 .thenComparing(
                     event -> event.getKv().getKey(),
                     ByteString.unsignedLexicographicalComparator()))

@@ -244,7 +244,7 @@ class DifferentialIT {
           Differences.remove(events(watch.etcd(), response -> response), watch.compactRevision());
       List<Event> actual = events(watch.quorate(), numbers::toEtcd);
       assertThat(actual)
-          .isSortedAccordingTo(Comparator.comparing(event -> event.getKv().getModRevision()));
+          .isSortedAccordingTo(Comparator.comparingLong(event -> event.getKv().getModRevision()));
       assertThat(Differences.remove(actual, watch.compactRevision()))
           .as("watch " + watch.request())
           .isEqualTo(expected);

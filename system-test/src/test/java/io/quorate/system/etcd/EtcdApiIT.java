@@ -174,7 +174,7 @@ class EtcdApiIT {
       assertThat(limited.status()).isEqualTo(200);
 
       // Ten requests a second and the burst of one second allow no thirty in less than two seconds.
-      var unused =
+      var _ =
           Await.until(
               "the limit applies",
               () -> {
@@ -330,8 +330,7 @@ class EtcdApiIT {
         stream.send(
             WatchRequest.newBuilder()
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
-        var unused =
-            Await.until("the watch is cancelled", stream::next, WatchResponse::getCanceled);
+        var _ = Await.until("the watch is cancelled", stream::next, WatchResponse::getCanceled);
       }
     }
   }
@@ -358,7 +357,7 @@ class EtcdApiIT {
   @Test
   void theJsonGatewayServesTheKeysOfTheNativeApi() throws Exception {
     try (QuorateClient owner = etcd.cluster().client("etcd")) {
-      var unused = owner.kv().put("json", new byte[] {'v'});
+      var _ = owner.kv().put("json", new byte[] {'v'});
     }
 
     assertThat(curl("/v3/kv/range", "-d", "{\"key\":\"anNvbg==\"}"))

@@ -131,7 +131,7 @@ final class EtcdFaultIT {
 
   private void awaitLoad() throws InterruptedException {
     long wanted = recorder.known() + OPERATIONS_BETWEEN_FAULTS;
-    var unused = Await.until("operations succeed", recorder::known, known -> known >= wanted);
+    var _ = Await.until("operations succeed", recorder::known, known -> known >= wanted);
   }
 
   private void check(RangeResponse stored, List<CheckedWatch> watches) throws InterruptedException {

@@ -144,13 +144,13 @@ final class EtcdSignInIT {
         var stream = client.watches()) {
       assertThat(watch(stream, "roles").getCanceled()).isFalse();
       staff("user update demoted --role reader --tenant acme");
-      var unused =
+      var _ =
           Await.until(
               "writes are denied",
               () -> tryPut(client),
               "PERMISSION_DENIED: etcdserver: permission denied"::equals);
       staff("user update demoted --role writer --tenant acme");
-      unused = Await.until("writes are allowed", () -> tryPut(client), "ok"::equals);
+      var _ = Await.until("writes are allowed", () -> tryPut(client), "ok"::equals);
 
       client.put("roles", "v");
       assertThat(stream.next().getEventsList()).hasSize(1);

@@ -230,7 +230,7 @@ class EtcdSnapshotIT {
   void leasesExpireAndACachedRevisionIsCompactedEvenAfterALaterRaise() throws Exception {
     try (EtcdClient source = newTenant("later");
         QuorateClient client = etcd.cluster().clientBuilder().timeout(Await.PATIENCE).build()) {
-      var unused = client.auth().login("later", "ann", EtcdCluster.PASSWORD);
+      var _ = client.auth().login("later", "ann", EtcdCluster.PASSWORD);
       grant(source, 5, 20);
       put(source, "with a lease", 5);
       client
@@ -278,7 +278,8 @@ class EtcdSnapshotIT {
       etcd.owner("lock-copy", "kv import " + file + " --keep-leases").orFail();
 
       assertThat(
-              keys(copy, true).stream().sorted(Comparator.comparing(KeyValue::getCreateRevision)))
+              keys(copy, true).stream()
+                  .sorted(Comparator.comparingLong(KeyValue::getCreateRevision)))
           .extracting(KeyValue::getKey)
           .isEqualTo(queue);
     }
@@ -287,7 +288,7 @@ class EtcdSnapshotIT {
   private static Path saveWithTtl(String tenant, Duration ttl) throws Exception {
     etcd.createTenant(tenant);
     try (QuorateClient client = etcd.cluster().clientBuilder().timeout(Await.PATIENCE).build()) {
-      var unused = client.auth().login(tenant, "ann", EtcdCluster.PASSWORD);
+      var _ = client.auth().login(tenant, "ann", EtcdCluster.PASSWORD);
       client.kv().put("key", new byte[0], PutOptions.DEFAULT.endsAfter(ttl));
     }
     return save(tenant);

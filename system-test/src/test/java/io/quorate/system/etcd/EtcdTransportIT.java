@@ -86,7 +86,7 @@ final class EtcdTransportIT {
     try (var gzip = new GZIPOutputStream(compressed)) {
       PutRequest.newBuilder().setKey(bytes("gzip")).setValue(value).build().writeTo(gzip);
     }
-    var unused =
+    var _ =
         call(
             RawHttp2.post("/etcdserverpb.KV/Put", GRPC).add("grpc-encoding", "gzip"),
             RawHttp2.grpc(true, compressed.toByteArray()));
@@ -178,13 +178,13 @@ final class EtcdTransportIT {
     cluster.killAll();
     try {
       // The sockets of a killed process outlive its main thread by a moment.
-      var unused =
+      var _ =
           Await.until(
               "the old ports are closed",
               () -> isOpen(cluster.url()) || isOpen(etcd.url()),
               open -> !open);
       cluster.gateway().restart();
-      unused = Await.until("the gateway listens", () -> isOpen(cluster.url()), open -> open);
+      var _ = Await.until("the gateway listens", () -> isOpen(cluster.url()), open -> open);
       assertThat(isOpen(etcd.url())).isFalse();
     } finally {
       cluster.node("n1").restart();

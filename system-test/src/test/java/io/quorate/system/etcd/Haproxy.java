@@ -41,7 +41,7 @@ final class Haproxy implements AutoCloseable {
     Path file = Files.writeString(directory.resolve("haproxy.cfg"), configuration);
     process =
         BackgroundCommand.start(directory, Map.of(), List.of("haproxy", "-f", file.toString()));
-    var unused = Await.value("HAProxy listens", Await.PATIENCE, () -> send("show info"));
+    var _ = Await.value("HAProxy listens", Await.PATIENCE, () -> send("show info"));
   }
 
   URI url() {

@@ -127,7 +127,7 @@ final class HundredTenantsIT {
   private void writePods(EtcdCluster etcd, String tenant, String letter) {
     try (QuorateClient client =
         QuorateClient.builder(etcd.cluster().url()).timeout(Await.PATIENCE).build()) {
-      var unused = client.auth().loginWithApiKey(apiKeys.get(tenant));
+      var _ = client.auth().loginWithApiKey(apiKeys.get(tenant));
       BulkWrite write = new BulkWrite();
       for (int i = 0; i < PODS; i++) {
         write.put(("/registry/pods/" + i).getBytes(UTF_8), letter.repeat(700).getBytes(UTF_8));

@@ -193,7 +193,7 @@ final class KubernetesIT {
             .asText();
     server.delete("saved");
     assertThat(server.create("later")).isTrue();
-    var unusedBefore =
+    var _ =
         Await.until(
             "the cache has the later state",
             server::cachedNames,
@@ -201,7 +201,7 @@ final class KubernetesIT {
 
     etcd.staff("restore in-place " + backup + " restored --yes").orFail();
 
-    var unusedAfter =
+    var _ =
         Await.until(
             "the cache has the restored state",
             server::cachedNames,

@@ -87,10 +87,10 @@ final class NamespaceRestoreIT {
               .formatted(i, "x".repeat(10_000)));
     }
     Path list = Files.writeString(directory.resolve("shop.json"), String.join("\n", items));
-    var unused = kubectl("create namespace shop");
-    unused = kubectl("create namespace shop-2");
-    unused = kubectl("-n shop create service clusterip db --tcp=80");
-    unused = kubectl("-n shop create --validate=false -f " + list);
+    var _ = kubectl("create namespace shop");
+    var _ = kubectl("create namespace shop-2");
+    var _ = kubectl("-n shop create service clusterip db --tcp=80");
+    var _ = kubectl("-n shop create --validate=false -f " + list);
     saved =
         Await.until(
             "the controllers create the pods",
@@ -111,9 +111,9 @@ final class NamespaceRestoreIT {
   void aDeletedNamespaceReturnsWithEveryUid(String way, boolean killsLeader) throws Exception {
     String backup = Json.parse(owner("backup create --json --tenant k8s")).required("id").asText();
     Instant before = Instant.now();
-    var unused = kubectl("delete namespace shop --timeout=5m");
+    var _ = kubectl("delete namespace shop --timeout=5m");
     String later = "later-" + rounds++;
-    unused = kubectl("-n shop-2 create configmap " + later);
+    var _ = kubectl("-n shop-2 create configmap " + later);
 
     boolean isRevert = way.equals("revert");
     String command =
@@ -150,7 +150,7 @@ final class NamespaceRestoreIT {
             () -> cluster.admin().get(job),
             found -> found.hasNonNull("ended_at"));
     leader.restart();
-    var unused = cluster.awaitServing();
+    var _ = cluster.awaitServing();
     assertThat(ended.path("state").asText()).as(ended.toString()).isEqualTo("ok");
   }
 
@@ -167,12 +167,12 @@ final class NamespaceRestoreIT {
              "metadata": {"name": "%s", "ownerReferences": [{"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "gone", "uid": "0"}]}}
             """
                 .formatted(name));
-    var unused =
+    var _ =
         Await.value(
             "a pod is created",
             PATIENCE,
             () -> kubectl("-n shop create --validate=false -f " + orphan));
-    unused =
+    var _ =
         Await.until(
             "the collector deletes it",
             PATIENCE,

@@ -81,33 +81,36 @@ final class RecordedEtcdClient {
   }
 
   private Result perform(String key, Action action) {
-    if (action instanceof Action.Put put) {
-      PutRequest request =
-          PutRequest.newBuilder()
-              .setKey(bytes(key))
-              .setValue(bytes(put.value()))
-              .setPrevKv(true)
-              .build();
-      PutResponse response =
-          client.call("etcdserverpb.KV/Put", request, PutResponse.getDefaultInstance());
-      return new Result.Written(response.getHeader().getRevision(), !response.hasPrevKv());
-    } else if (action instanceof Action.PutIfMatch put) {
-      return written(client.putIf(key, put.revision(), put.value()), false);
-    } else if (action instanceof Action.PutIfAbsent put) {
-      return written(client.putIf(key, 0, put.value()), true);
-    } else if (action instanceof Action.DeleteIfMatch delete) {
-      TxnResponse response =
-          client.txnIf(
-              key,
-              delete.revision(),
-              RequestOp.newBuilder()
-                  .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key))));
-      return response.getSucceeded() ? new Result.Deleted() : failed(response);
-    }
-    return client.range(RangeRequest.newBuilder().setKey(bytes(key))).getKvsList().stream()
-        .<Result>map(row -> new Result.Found(row.getValue().toStringUtf8(), row.getModRevision()))
-        .findFirst()
-        .orElseGet(Result.Absent::new);
+    return switch (action) {
+      case Action.Put put -> {
+        PutRequest request =
+            PutRequest.newBuilder()
+                .setKey(bytes(key))
+                .setValue(bytes(put.value()))
+                .setPrevKv(true)
+                .build();
+        PutResponse response =
+            client.call("etcdserverpb.KV/Put", request, PutResponse.getDefaultInstance());
+        yield new Result.Written(response.getHeader().getRevision(), !response.hasPrevKv());
+      }
+      case Action.PutIfMatch put -> written(client.putIf(key, put.revision(), put.value()), false);
+      case Action.PutIfAbsent put -> written(client.putIf(key, 0, put.value()), true);
+      case Action.DeleteIfMatch delete -> {
+        TxnResponse response =
+            client.txnIf(
+                key,
+                delete.revision(),
+                RequestOp.newBuilder()
+                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key))));
+        yield response.getSucceeded() ? new Result.Deleted() : failed(response);
+      }
+      default ->
+          client.range(RangeRequest.newBuilder().setKey(bytes(key))).getKvsList().stream()
+              .<Result>map(
+                  row -> new Result.Found(row.getValue().toStringUtf8(), row.getModRevision()))
+              .findFirst()
+              .orElseGet(Result.Absent::new);
+    };
   }
 
   private static Result written(TxnResponse response, boolean created) {

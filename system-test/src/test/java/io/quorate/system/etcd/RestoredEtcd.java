@@ -48,7 +48,7 @@ record RestoredEtcd(Process process, EtcdClient client) implements AutoCloseable
     List<String> restore =
         new ArrayList<>(List.of(tool, "snapshot", "restore", snapshot.toString()));
     restore.addAll(member);
-    var unused = run(restore.toArray(String[]::new));
+    var _ = run(restore.toArray(String[]::new));
 
     List<String> start = new ArrayList<>(List.of(server.toString()));
     start.addAll(member);
@@ -88,6 +88,6 @@ record RestoredEtcd(Process process, EtcdClient client) implements AutoCloseable
   @Override
   public void close() {
     client.close();
-    var unused = process.destroyForcibly().onExit().join();
+    var _ = process.destroyForcibly().onExit().join();
   }
 }

@@ -157,7 +157,7 @@ final class UnfinishedRequestsIT {
       senders.add(() -> socket.getOutputStream().write(headers));
     }
 
-    var unused = flood(10, senders);
+    var _ = flood(10, senders);
 
     assertThat(etcd.cluster().gateway().log())
         .content()
@@ -175,7 +175,7 @@ final class UnfinishedRequestsIT {
                 .add("x", "v".repeat(headerBytes)));
     byte[] part = Arrays.copyOf(RawHttp2.grpc(false, new byte[2 << 20]), 16 << 10);
 
-    var unused =
+    var _ =
         flood(
             streams,
             connect(port("native"), connections).stream()

@@ -48,7 +48,7 @@ final class WatchWindowIT {
     session = new Session(etcd.cluster().url(), "short", "ann", EtcdCluster.PASSWORD);
     http = new KvApi(etcd.cluster().url(), session);
     owner = QuorateClient.builder(etcd.cluster().url()).build();
-    var unused = owner.auth().login("short", "ann", EtcdCluster.PASSWORD);
+    var _ = owner.auth().login("short", "ann", EtcdCluster.PASSWORD);
     etcdClient = etcd.client();
     etcdClient.signIn("short/ann", EtcdCluster.PASSWORD);
   }
@@ -93,7 +93,7 @@ final class WatchWindowIT {
   private long writeAndOutwaitTheWindow() throws InterruptedException {
     long revision = etcdClient.put("busy", "first");
     etcdClient.put("busy", "second");
-    var unused =
+    var _ =
         Await.until(
             "the window has passed",
             Duration.ofMinutes(1),

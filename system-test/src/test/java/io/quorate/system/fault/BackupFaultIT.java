@@ -86,7 +86,7 @@ final class BackupFaultIT {
           "%s: killed %s: %s %s%n", ended.target(), i % 4, ended.state(), ended.error());
 
       if (isRestore && ended.state().equals("ok")) {
-        var unused =
+        var _ =
             staff.admin().call(new CreateUser("ada", List.of("owner"), "pass-word-1", false, copy));
         assertThat(TenantContents.of(client(copy, "ada", "pass-word-1"))).isEqualTo(expected);
       } else if (isRestore) {
@@ -111,7 +111,7 @@ final class BackupFaultIT {
             .tokens(TokenStore.inMemory())
             .timeout(Await.PATIENCE)
             .build();
-    var unused = client.auth().login(tenant, user, password);
+    var _ = client.auth().login(tenant, user, password);
     return client;
   }
 

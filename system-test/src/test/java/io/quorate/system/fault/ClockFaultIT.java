@@ -199,7 +199,7 @@ final class ClockFaultIT {
   private QuorateClient client(String tenant, String user, String password) {
     QuorateClient client =
         QuorateClient.builder(cluster.url("gw1")).tokens(TokenStore.inMemory()).build();
-    var unused = client.auth().login(tenant, user, password);
+    var _ = client.auth().login(tenant, user, password);
     return client;
   }
 }

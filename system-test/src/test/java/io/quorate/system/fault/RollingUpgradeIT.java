@@ -79,7 +79,7 @@ final class RollingUpgradeIT {
         Await.until("the release has its format level", this::formatLevel, level -> level > 0);
 
     try (Lease lease = owner.leases().hold(Duration.ofSeconds(30))) {
-      var unused = owner.kv().put(LEASED_KEY, new byte[1], PutOptions.DEFAULT.endsWith(lease));
+      var _ = owner.kv().put(LEASED_KEY, new byte[1], PutOptions.DEFAULT.endsWith(lease));
       round("first").run(this::upgradeFirstMachine);
       assertOldLevel(oldLevel);
       round("second").run(this::upgradeSecondMachine);
@@ -216,7 +216,7 @@ final class RollingUpgradeIT {
     var role = owner.admin().createRole("default", ROLE, List.of(grant));
     assertThat(role.name()).isEqualTo(ROLE);
     for (String prefix : List.of(VERSIONED_KEY, Bank.PREFIX)) {
-      var unused = owner.admin().setVersionRule("default", prefix.getBytes(UTF_8), 30);
+      var _ = owner.admin().setVersionRule("default", prefix.getBytes(UTF_8), 30);
     }
     try (KvApi kv = kv()) {
       tags = kv.tagsOfGroups(cluster.groups(), 4);

@@ -62,7 +62,7 @@ final class ZonesIT {
     user = TransactionCalls.signIn(cluster, "default");
     direct =
         QuorateClient.builder(List.of(cluster.url("gw1"))).timeout(Await.PATIENCE).direct().build();
-    var unused = direct.auth().login("default", "admin", password);
+    var _ = direct.auth().login("default", "admin", password);
     user.kv().put(KEY, KEY);
     cluster
         .network()

@@ -156,7 +156,7 @@ public final class DevCluster implements AutoCloseable {
     // Ports are planned while they are free and taken later: one start at a time. Closing unlocks.
     try (FileChannel file = FileChannel.open(startLock(), WRITE, CREATE)) {
       FileLock unusedLock = file.lock();
-      Command.Ended unused = quorate("dev", all, "--detach").orFail();
+      var _ = quorate("dev", all, "--detach").orFail();
       hasStarted = true;
     } finally {
       if (!hasStarted) {
@@ -363,7 +363,7 @@ public final class DevCluster implements AutoCloseable {
   /** A Java client that is signed in as {@code admin} of a tenant, and retries for two minutes. */
   public QuorateClient client(String tenant) {
     QuorateClient client = clientBuilder().timeout(Duration.ofMinutes(2)).build();
-    var unused = client.auth().login(tenant, "admin", password);
+    var _ = client.auth().login(tenant, "admin", password);
     return client;
   }
 

@@ -139,7 +139,7 @@ public final class ServerProcess {
   public void killAtOnce() {
     if (isAlive()) {
       // Empty when it ended meanwhile, which is as good.
-      Optional<Boolean> unused = ProcessHandle.of(pid).map(ProcessHandle::destroyForcibly);
+      Optional<Boolean> _ = ProcessHandle.of(pid).map(ProcessHandle::destroyForcibly);
     }
   }
 
@@ -157,7 +157,7 @@ public final class ServerProcess {
       throws InterruptedException {
     if (isAlive()) {
       // False when it ended meanwhile, which is what is waited for below.
-      Optional<Boolean> unused = ProcessHandle.of(pid).map(signal::test);
+      Optional<Boolean> _ = ProcessHandle.of(pid).map(signal::test);
       Await.until(
           id + " (" + pid + ") ends",
           deadline,
@@ -195,7 +195,7 @@ public final class ServerProcess {
 
   /** Starts it again with more settings in its environment, for this run only. */
   public void restart(Map<String, String> settings) throws IOException {
-    var unused = start(command, settings, ProcessBuilder.Redirect.appendTo(log.toFile()));
+    var _ = start(command, settings, ProcessBuilder.Redirect.appendTo(log.toFile()));
   }
 
   /** Starts it again with its output in a pipe, which {@link #PIPE_BYTES} zeros have filled. */

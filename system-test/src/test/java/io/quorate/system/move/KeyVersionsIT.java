@@ -57,7 +57,7 @@ final class KeyVersionsIT {
     cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
     moves = new Moves(cluster.client("system"));
     owner = cluster.client(TENANT);
-    var unused = owner.admin().setVersionRule(TENANT, "config/".getBytes(UTF_8), 4);
+    var _ = owner.admin().setVersionRule(TENANT, "config/".getBytes(UTF_8), 4);
   }
 
   /** A caller over HTTP, whose responses are held to the OpenAPI document. */
@@ -139,7 +139,7 @@ final class KeyVersionsIT {
   }
 
   private static ApiKeyInfo apiKey(String user, String role) {
-    var unused = owner.identities().createServiceAccount(user, List.of(role));
+    var _ = owner.identities().createServiceAccount(user, List.of(role));
     return owner.identities().createApiKey("test", user, List.of(), "1d");
   }
 
@@ -237,7 +237,7 @@ final class KeyVersionsIT {
     assertThat(admin.items("config/db2").get(0).at("/modified_by/job").textValue())
         .isEqualTo(job.jobId());
 
-    var unused = owner.kv().compact(0);
+    var _ = owner.kv().compact(0);
     assertThat(admin.history("config/db2")).hasSize(4);
     admin.send("POST", "/v1/compact", "{}").expect(200);
     assertThat(admin.history("config/db2")).containsExactly("2 by system/admin");
@@ -274,7 +274,7 @@ final class KeyVersionsIT {
     ApiKeyInfo key = apiKey("service", "writer");
     try (QuorateClient direct =
         QuorateClient.builder(cluster.url()).direct().timeout(Duration.ofMinutes(1)).build()) {
-      var unused = direct.auth().loginWithApiKey(Objects.requireNonNull(key.apiKey()));
+      var _ = direct.auth().loginWithApiKey(Objects.requireNonNull(key.apiKey()));
       Await.untilTrue(
           "nodes serve the client",
           () -> direct.kv().get("undo/a").isPresent() && direct.directAnswers() > 0);

@@ -127,7 +127,7 @@ final class MoveFaultIT {
             from.firstShard() + "-" + Math.min(15, from.firstShard() + random.nextInt(8)));
     awaitLogged(logEnds, "job=" + job.jobId() + " phase=MOVE_PHASE_" + phase);
     if (strike == Strike.CANCEL) {
-      var unused = moves.staff().admin().call(new CancelJob(job.jobId()));
+      var _ = moves.staff().admin().call(new CancelJob(job.jobId()));
       return moves.awaitEnd(job);
     }
     victim.kill();

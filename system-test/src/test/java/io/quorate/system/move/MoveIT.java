@@ -76,7 +76,7 @@ final class MoveIT {
         .extracting(ShardRange::lastShard)
         .isEqualTo(15);
     owner = QuorateClient.builder(cluster.url()).build();
-    var unused = owner.auth().login(tenant, "ann", PASSWORD);
+    var _ = owner.auth().login(tenant, "ann", PASSWORD);
     kv = owner.kv();
     moves.move(tenant, "g1");
   }

@@ -107,7 +107,7 @@ final class RestorePreviewIT {
     put("later/archived");
     // A restore can reach a state that is a second older than its time.
     Instant at = Instant.now().plusMillis(1_100);
-    var unusedTime =
+    var _ =
         Await.until(
             "the time has passed", Await.PATIENCE, Instant::now, at.plusMillis(100)::isBefore);
     assertThat(owner.kv().deletePrefix("later/".getBytes(UTF_8))).isOne();
@@ -139,7 +139,7 @@ final class RestorePreviewIT {
     assertThat(run(TENANT, "restore in-place " + backup + " default --prefix cli/ --yes").err())
         .contains("Keys: 1 brought back, 0 changed, 1 deleted\n");
 
-    var unused = run("system", "backup try " + backup);
+    var _ = run("system", "backup try " + backup);
     assertThat(run("system", "backup list").out().lines().limit(3))
         .satisfiesExactly(
             head -> assertThat(head).matches("BACKUP .* KIND +TESTED"),
@@ -166,7 +166,7 @@ final class RestorePreviewIT {
     cluster.admin().send("POST", tenants, "{\"name\":\"reused\"}").expect(201);
     String backup = backUp("reused");
     cluster.admin().send("DELETE", tenants + "/reused?confirm=reused&grace=0s", "").expect(200);
-    var unused =
+    var _ =
         Await.until(
             "the name is free",
             Await.PATIENCE,

@@ -59,7 +59,7 @@ final class RetryingLoad implements AutoCloseable {
             .timeout(Duration.ofMillis(TIMEOUT_MS))
             .direct()
             .build();
-    var unused = direct.auth().login("default", "admin", cluster.password());
+    var _ = direct.auth().login("default", "admin", cluster.password());
     lease = client.leases().hold(TTL);
     for (int i = 0; i < KEYS; i++) {
       etags.put(

@@ -150,7 +150,7 @@ final class RevertMoveIT {
       rows.putAll(put("many/" + i + "/", 20, "right"));
     }
     String before = position();
-    var unused = delete("many/");
+    var _ = delete("many/");
     Deque<RevertInfo> running = new ArrayDeque<>();
     int begun = 0;
     running.add(begin("many/" + begun++ + "/", before));

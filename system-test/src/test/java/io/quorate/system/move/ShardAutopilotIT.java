@@ -62,7 +62,7 @@ final class ShardAutopilotIT {
               "--password-file",
               cluster.data().resolve("admin.password").toString())
           .orFail();
-      var unused = hot.auth().login("hot", "ann", cluster.password());
+      var _ = hot.auth().login("hot", "ann", cluster.password());
       for (int i = 0; i < 4; i++) {
         load.start(30_000, hot::kv, kv -> kv.get("absent").isEmpty(), ended -> {});
       }

@@ -93,7 +93,7 @@ final class Twin implements AutoCloseable {
   }
 
   void signIn() {
-    var unused = client.auth().login(name, "ann", PASSWORD);
+    var _ = client.auth().login(name, "ann", PASSWORD);
   }
 
   Response send(Call call) throws IOException {

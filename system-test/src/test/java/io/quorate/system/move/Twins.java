@@ -151,6 +151,6 @@ final class Twins {
       String token = page.json().path("next_page_token").asText("");
       next = token.isEmpty() ? "" : "&page_token=" + token;
     } while (!next.isEmpty());
-    return items;
+    return List.copyOf(items);
   }
 }

@@ -11,26 +11,23 @@ final class ClientResults {
   private ClientResults() {}
 
   static Result of(Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      return new Result.Written(written.modRevision(), written.created());
-    } else if (outcome instanceof Outcome.Deleted deleted) {
-      return deleted.count() == 0 ? new Result.Absent() : new Result.Deleted();
-    } else if (outcome instanceof Outcome.ConditionFailed failed) {
-      return new Result.ConditionFailed(failed.modRevision());
-    }
-    return refused(((Outcome.Refused) outcome).code(), "refused");
+    return switch (outcome) {
+      case Outcome.Written written -> new Result.Written(written.modRevision(), written.created());
+      case Outcome.Deleted deleted ->
+          deleted.count() == 0 ? new Result.Absent() : new Result.Deleted();
+      case Outcome.ConditionFailed failed -> new Result.ConditionFailed(failed.modRevision());
+      default -> refused(((Outcome.Refused) outcome).code(), "refused");
+    };
   }
 
   static Result of(ReadResult result) {
-    if (result instanceof ReadResult.Found found) {
-      return new Result.Found(
-          ReferenceState.text(found.entry().value()), found.entry().modRevision());
-    } else if (result instanceof ReadResult.Absent) {
-      return new Result.Absent();
-    } else if (result instanceof ReadResult.Refused refused) {
-      return refused(refused.code(), refused.detail());
-    }
-    throw new IllegalStateException("a get was answered with " + result);
+    return switch (result) {
+      case ReadResult.Found found ->
+          new Result.Found(ReferenceState.text(found.entry().value()), found.entry().modRevision());
+      case ReadResult.Absent _ -> new Result.Absent();
+      case ReadResult.Refused refused -> refused(refused.code(), refused.detail());
+      default -> throw new IllegalStateException("a get was answered with " + result);
+    };
   }
 
   static Result of(World world, Throwable failure) {

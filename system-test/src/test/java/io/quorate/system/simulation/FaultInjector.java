@@ -188,7 +188,7 @@ final class FaultInjector {
     if (world.chance(300) && leader != null) {
       leader.raft().stepDown("fate");
     } else if (world.chance(400) && leader != null) {
-      var unused = leader.raft().transferLeadership(node.id());
+      var _ = leader.raft().transferLeadership(node.id());
     } else {
       campaign(node.id(), group);
     }
@@ -197,7 +197,7 @@ final class FaultInjector {
   private void snapshot(SimulatedNode node, String group) {
     SimulatedReplica replica = node.replica(group);
     if (replica != null) {
-      var unused = replica.raft().snapshot();
+      var _ = replica.raft().snapshot();
     }
   }
 

@@ -22,14 +22,14 @@ record ReferenceLock(String start, String end, boolean isExclusive) {
   }
 
   static List<ReferenceLock> of(Operation operation) {
-    if (operation instanceof Operation.Put put) {
-      return List.of(onKey(text(put.key()), true));
-    } else if (operation instanceof Operation.Delete delete) {
-      return List.of(onKey(text(delete.key()), true));
-    } else if (operation instanceof Operation.DeleteRange range) {
-      return List.of(new ReferenceLock(text(range.start()), text(range.end()), true));
-    }
-    return operation instanceof Operation.OfTxn transaction ? of(transaction.txn()) : List.of();
+    return switch (operation) {
+      case Operation.Put put -> List.of(onKey(text(put.key()), true));
+      case Operation.Delete delete -> List.of(onKey(text(delete.key()), true));
+      case Operation.DeleteRange range ->
+          List.of(new ReferenceLock(text(range.start()), text(range.end()), true));
+      default ->
+          operation instanceof Operation.OfTxn transaction ? of(transaction.txn()) : List.of();
+    };
   }
 
   static List<ReferenceLock> of(Txn txn) {

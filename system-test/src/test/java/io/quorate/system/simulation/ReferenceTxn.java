@@ -130,38 +130,40 @@ final class ReferenceTxn {
   }
 
   private String result(TxnStep step) {
-    if (step instanceof TxnStep.Get get) {
-      return "got " + shown(Stream.ofNullable(get(get.key())).toList());
-    } else if (step instanceof TxnStep.Put put) {
-      read.add(text(put.key()));
-      writes.put(text(put.key()), new Write(text(put.value()), put.lifetime()));
-      return "written";
-    } else if (step instanceof TxnStep.Expire expire) {
-      Row row = Objects.requireNonNull(get(expire.key()));
-      writes.put(row.key(), new Write(row.value(), Lifetime.ofTtl(expire.ttlMs()), true));
-      return "written";
-    } else if (step instanceof TxnStep.Increment increment) {
-      long count = counter(increment.key()) + increment.by();
-      writes.put(text(increment.key()), new Write(Long.toString(count), Lifetime.FOREVER));
-      return "counted " + count;
-    } else if (step instanceof TxnStep.Delete delete) {
-      return delete(Stream.ofNullable(get(delete.key())).toList());
-    } else if (step instanceof TxnStep.DeleteRange range) {
-      return delete(range(range.start(), range.end()));
-    } else if (step instanceof TxnStep.Range range) {
-      List<Row> found = range(range.query().start(), range.query().end());
-      if (range.query().descending()) {
-        Collections.reverse(found);
+    return switch (step) {
+      case TxnStep.Get get -> "got " + shown(Stream.ofNullable(get(get.key())).toList());
+      case TxnStep.Put put -> {
+        read.add(text(put.key()));
+        writes.put(text(put.key()), new Write(text(put.value()), put.lifetime()));
+        yield "written";
       }
-      int limit = Math.min(range.query().limit(), found.size());
-      return "rows "
-          + found.size()
-          + " "
-          + (limit < found.size())
-          + " "
-          + shown(found.subList(0, limit));
-    }
-    return "of another group";
+      case TxnStep.Expire expire -> {
+        Row row = Objects.requireNonNull(get(expire.key()));
+        writes.put(row.key(), new Write(row.value(), Lifetime.ofTtl(expire.ttlMs()), true));
+        yield "written";
+      }
+      case TxnStep.Increment increment -> {
+        long count = counter(increment.key()) + increment.by();
+        writes.put(text(increment.key()), new Write(Long.toString(count), Lifetime.FOREVER));
+        yield "counted " + count;
+      }
+      case TxnStep.Delete delete -> delete(Stream.ofNullable(get(delete.key())).toList());
+      case TxnStep.DeleteRange range -> delete(range(range.start(), range.end()));
+      case TxnStep.Range range -> {
+        List<Row> found = range(range.query().start(), range.query().end());
+        if (range.query().descending()) {
+          Collections.reverse(found);
+        }
+        int limit = Math.min(range.query().limit(), found.size());
+        yield "rows "
+            + found.size()
+            + " "
+            + (limit < found.size())
+            + " "
+            + shown(found.subList(0, limit));
+      }
+      default -> "of another group";
+    };
   }
 
   private String delete(List<Row> found) {
@@ -187,21 +189,20 @@ final class ReferenceTxn {
 
   /** A result of the product, as far as it does not depend on the revision of its own writes. */
   static String shown(StepResult result) {
-    if (result instanceof StepResult.Got got) {
-      return "got " + shown(Stream.ofNullable(got.entry()).map(ReferenceTxn::row).toList());
-    } else if (result instanceof StepResult.Counted counted) {
-      return "counted " + counted.value();
-    } else if (result instanceof StepResult.Deleted deleted) {
-      return "deleted " + deleted.count();
-    } else if (result instanceof StepResult.Rows found) {
-      return "rows "
-          + found.count()
-          + " "
-          + found.more()
-          + " "
-          + shown(found.entries().stream().map(ReferenceTxn::row).toList());
-    }
-    return result instanceof StepResult.Written ? "written" : result.toString();
+    return switch (result) {
+      case StepResult.Got got ->
+          "got " + shown(Stream.ofNullable(got.entry()).map(ReferenceTxn::row).toList());
+      case StepResult.Counted counted -> "counted " + counted.value();
+      case StepResult.Deleted deleted -> "deleted " + deleted.count();
+      case StepResult.Rows found ->
+          "rows "
+              + found.count()
+              + " "
+              + found.more()
+              + " "
+              + shown(found.entries().stream().map(ReferenceTxn::row).toList());
+      default -> result instanceof StepResult.Written ? "written" : result.toString();
+    };
   }
 
   private static List<String> shown(List<Row> found) {

@@ -9,7 +9,6 @@ import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.model.lease.LeaseGrant;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.system.workload.history.Result;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -114,7 +113,7 @@ final class RetriedRequests {
 
   /** A lease can expire between two requests, or outlive a revocation that was rejected. */
   private boolean isRejected(AsyncResult<?> failed) {
-    Result unused = ClientResults.of(world, failed.cause());
+    var _ = ClientResults.of(world, failed.cause());
     ErrorCode code = Problems.codeOf(failed.cause());
     return code == ErrorCode.LEASE_EXISTS || code == ErrorCode.LEASE_NOT_FOUND;
   }

@@ -114,7 +114,7 @@ final class ShardKeeper {
     SimulatedReplica leader = cluster.leaderOf(groupId);
     if (leader != null) {
       // What became of it shows in the log; the next tick looks.
-      var unused =
+      var _ =
           leader
               .group()
               .propose(

@@ -336,7 +336,7 @@ final class SimulatedClient {
               if (it.succeeded()) {
                 answered.accept(it.result());
               } else {
-                var unused = ClientResults.of(world, it.cause());
+                var _ = ClientResults.of(world, it.cause());
               }
               next();
             }));

@@ -132,7 +132,7 @@ final class SimulatedGateway implements CurrentRouting {
         count <= LIMITS.tenantOperations(),
         Invariant.QUEUES_ARE_BOUNDED,
         () -> id + ": " + count + " operations of tenant " + tenantId + " are under way");
-    call.onComplete(ignored -> present.merge(tenantId, -1, Integer::sum));
+    call.onComplete(_ -> present.merge(tenantId, -1, Integer::sum));
   }
 
   @Override

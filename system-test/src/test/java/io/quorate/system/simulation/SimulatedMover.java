@@ -131,7 +131,7 @@ final class SimulatedMover {
       if (stepsLeft-- <= 0 || !seen.getCurrent().equals(move)) {
         return;
       }
-      var unused =
+      var _ =
           driver
               .step(seen, world.chance(600))
               .whenComplete((pace, error) -> {
@@ -192,10 +192,10 @@ final class SimulatedMover {
           && leader.group().machine().transactions().has(move.getTenantId())) {
         world.count(Coverage.DRAIN);
         if (cluster.mistake() == Mistake.FREEZE_IGNORES_TRANSACTIONS) {
-          var unusedResult = leader.group().propose(new Command.Move(call.getCommand()));
+          var _ = leader.group().propose(new Command.Move(call.getCommand()));
         }
       }
-      var unused =
+      var _ =
           MoveService.call(leader.group(), call, 1 + world.below(12))
               .whenComplete((result, error) -> {
                 boolean isFinal =

@@ -159,7 +159,8 @@ final class Simulation {
         Invariant.LOCKS_END,
         () -> "an intent, a record, a lease or a key with a TTL remains");
     List<SerialModel.Request> transfers =
-        Stream.concat(clients.stream(), clients.stream())
+        Stream.of(1, 2)
+            .flatMap(_ -> clients.stream())
             .map(client -> client.transactions().transferPatiently())
             .toList();
     Condition areDone =

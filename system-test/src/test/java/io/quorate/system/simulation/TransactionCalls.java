@@ -273,7 +273,7 @@ final class TransactionCalls {
     SimulatedGateway gateway = client.gateway();
     Dispatcher dispatcher = gateway.dispatcher();
     long deadline = world.nowNanos() + client.timeoutNanos();
-    var unusedGrant =
+    var _ =
         new LeaseOperations(dispatcher, () -> 0)
             .grant(
                 new RequestKey(tenantId, null, client.value()),
@@ -289,7 +289,7 @@ final class TransactionCalls {
               world.between(10 * MS, 25 * MS),
               "revokes",
               () -> {
-                var unusedOutcome = dispatcher.write(WriteOrigin.of(tenantId), revoke, deadline);
+                var _ = dispatcher.write(WriteOrigin.of(tenantId), revoke, deadline);
               });
     }
   }

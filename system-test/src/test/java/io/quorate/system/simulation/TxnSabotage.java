@@ -40,7 +40,7 @@ final class TxnSabotage {
       return reply.exceptionally(lost -> Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN));
     } else if ((mistake == Mistake.ORPHANS_STAY && command.hasInquire())
         || (mistake == Mistake.RECOVERY_IGNORES_RECEIPTS && command.hasFence())) {
-      return reply.thenApply(ignored -> TxnReply.getDefaultInstance());
+      return reply.thenApply(_ -> TxnReply.getDefaultInstance());
     }
     return reply;
   }
@@ -85,7 +85,7 @@ final class TxnSabotage {
     ReferenceCommits model = cluster.reference(group.groupId()).state().commits;
     List<Compare> compares = plain.txn().compares();
     ReferenceTxn before = model.start(plain.tenantId(), part.shards());
-    var unused = before.vote(compares);
+    var _ = before.vote(compares);
     List<Compare> locked =
         before.read().stream()
             .filter(key -> cluster.mistake() == Mistake.RANGES_LOCK_EXISTING_KEYS)

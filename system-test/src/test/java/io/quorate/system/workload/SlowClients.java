@@ -64,7 +64,7 @@ public final class SlowClients implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       clients.add(new Client(Kind.values()[i % Kind.values().length]));
     }
-    ScheduledFuture<?> unused =
+    ScheduledFuture<?> _ =
         thread.scheduleWithFixedDelay(this::step, 0, TURN_MS, TimeUnit.MILLISECONDS);
   }
 

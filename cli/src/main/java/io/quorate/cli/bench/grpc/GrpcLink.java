@@ -92,12 +92,12 @@ final class GrpcLink extends SocketLink {
     int streamId = encoder.connection().local().incrementAndGetNextStreamId();
     Http2Headers head = cachedHead(target.path(call.operation().kind()));
     // A write fails only with its stream or its connection, and either of those ends the call.
-    var unused = encoder.writeHeaders(context, streamId, head, 0, false, context.newPromise());
+    var _ = encoder.writeHeaders(context, streamId, head, 0, false, context.newPromise());
     exchanges.put(streamId, new StreamCall(call, encoder.connection().stream(streamId)));
     ByteBuf body = context.alloc().ioBuffer().writeZero(PREFIX_BYTES);
     target.encode(call.operation(), body);
     body.setInt(1, body.readableBytes() - PREFIX_BYTES);
-    unused = encoder.writeData(context, streamId, body, 0, true, context.newPromise());
+    var _ = encoder.writeData(context, streamId, body, 0, true, context.newPromise());
     if (streamId >= LAST_STREAM_ID) {
       leave();
     }
@@ -147,7 +147,7 @@ final class GrpcLink extends SocketLink {
   private void cancel(Http2Stream stream) {
     ChannelHandlerContext context = context();
     long code = Http2Error.CANCEL.code();
-    var unused = handler().resetStream(context, stream.id(), code, context.newPromise());
+    var _ = handler().resetStream(context, stream.id(), code, context.newPromise());
     stream.close();
   }
 

@@ -37,7 +37,7 @@ final class Http1Link extends SocketLink {
     Channel channel = channel();
     ByteBuf request = channel.alloc().directBuffer(BUFFER_BYTES);
     target.encode(call.operation(), request);
-    var unused = channel.write(request, channel.voidPromise());
+    var _ = channel.write(request, channel.voidPromise());
   }
 
   @Override

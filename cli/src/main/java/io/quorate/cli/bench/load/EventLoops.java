@@ -29,7 +29,7 @@ public final class EventLoops implements AutoCloseable {
     for (int i = 0; i < threads; i++) {
       EventLoop loop = group.next();
       loops.add(loop);
-      threadIds.add(on(loop, () -> Thread.currentThread().getId()).join());
+      threadIds.add(on(loop, () -> Thread.currentThread().threadId()).join());
     }
   }
 
@@ -48,7 +48,7 @@ public final class EventLoops implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   /** An event loop as a timer. */
@@ -60,7 +60,7 @@ public final class EventLoops implements AutoCloseable {
 
     @Override
     public void schedule(long delayNanos, Runnable task) {
-      var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
   }
 }

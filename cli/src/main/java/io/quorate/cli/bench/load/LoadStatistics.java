@@ -32,7 +32,7 @@ final class LoadStatistics {
     if (error == null) {
       of(kind).recordValue(bounded(latencyNanos));
     } else {
-      errors.computeIfAbsent(error, unused -> new LongAdder()).increment();
+      errors.computeIfAbsent(error, _ -> new LongAdder()).increment();
     }
   }
 
@@ -42,7 +42,7 @@ final class LoadStatistics {
    */
   void notStarted(OperationKind kind, long waitedNanos, long count) {
     of(kind).recordValueWithCount(bounded(waitedNanos), count);
-    notStarted.computeIfAbsent(kind, unused -> new LongAdder()).add(count);
+    notStarted.computeIfAbsent(kind, _ -> new LongAdder()).add(count);
   }
 
   /** Moves the statistics since the last drain into the result. Called by one thread only. */

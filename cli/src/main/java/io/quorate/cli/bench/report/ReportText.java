@@ -78,6 +78,7 @@ public final class ReportText {
     }
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The CLI does not depend on that annotation.
   private static String format(String format, Object... arguments) {
     return String.format(Locale.ROOT, format, arguments);
   }

@@ -37,7 +37,7 @@ public final class RenewedToken implements Supplier<String>, AutoCloseable {
     this.token = token;
     this.complaints = complaints;
     this.authorization = "Bearer " + token.get();
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             this::renew, every.toMillis(), every.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -63,6 +63,6 @@ public final class RenewedToken implements Supplier<String>, AutoCloseable {
 
   @Override
   public void close() {
-    var unused = thread.shutdownNow();
+    var _ = thread.shutdownNow();
   }
 }

@@ -80,7 +80,7 @@ public abstract class SocketLink implements Link {
                     made.pipeline().addLast(new Inbound());
                   }
                 });
-    ChannelFuture unused =
+    ChannelFuture _ =
         bootstrap
             .connect(server.host(), server.port())
             .addListener(result -> {
@@ -101,7 +101,7 @@ public abstract class SocketLink implements Link {
 
   private void connectLater() {
     if (!closed) {
-      var unused = loop.schedule(this::connect, pauseMs, TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(this::connect, pauseMs, TimeUnit.MILLISECONDS);
       pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
     }
   }
@@ -141,6 +141,7 @@ public abstract class SocketLink implements Link {
   }
 
   /** Whether an event belongs to the current connection; events of earlier ones are ignored. */
+  @SuppressWarnings("ReferenceEquality") // Each connection has its own channel.
   protected final boolean isCurrent(ChannelHandlerContext context) {
     return context.channel() == channel;
   }
@@ -153,7 +154,7 @@ public abstract class SocketLink implements Link {
     }
     channel = null;
     open = false;
-    var unused = current.close();
+    var _ = current.close();
     if (!closed) {
       lost(error);
     }
@@ -224,7 +225,7 @@ public abstract class SocketLink implements Link {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       // An I/O error; channelInactive follows and fails the operations in flight.
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

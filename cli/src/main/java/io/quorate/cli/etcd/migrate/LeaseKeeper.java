@@ -75,7 +75,7 @@ final class LeaseKeeper {
       action.run();
     } finally {
       renewer.interrupt();
-      var unused = ended.join();
+      var _ = ended.join();
     }
   }
 

@@ -76,7 +76,7 @@ final class LeaseTransfer implements AutoCloseable {
     this.source = source;
     this.keys = keys;
     this.hasFullTtls = hasFullTtls;
-    var unused =
+    var _ =
         renewer.scheduleWithFixedDelay(
             () -> renew(warnings), RENEWAL_MS, RENEWAL_MS, TimeUnit.MILLISECONDS);
   }

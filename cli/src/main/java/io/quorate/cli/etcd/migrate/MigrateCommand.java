@@ -128,7 +128,7 @@ public final class MigrateCommand extends ResultCommand {
   private void stop(Thread worker, CountDownLatch ended) {
     worker.interrupt();
     try {
-      boolean unused = ended.await(STOP_SECONDS, TimeUnit.SECONDS);
+      var _ = ended.await(STOP_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

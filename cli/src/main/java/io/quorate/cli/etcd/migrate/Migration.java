@@ -280,7 +280,7 @@ final class Migration implements AutoCloseable {
       MigrationChecks.requireBelowFloor(state.parties(), mirror.position());
       target.requireNoForeignWrite();
       target.close();
-      var unused = client.kv().compact(0);
+      var _ = client.kv().compact(0);
     } catch (Fence.Breach e) {
       lift(fence);
       throw new CliException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);

@@ -69,7 +69,7 @@ final class Source implements AutoCloseable {
   long raftIndex() {
     return retried(() -> {
       // The read makes this member catch up first.
-      var unused =
+      var _ =
           once("KV/Range", RangeRequest.newBuilder().setKey(ZERO).build(), RangeResponse.parser());
       return once("Maintenance/Status", EmptyRequest.getDefaultInstance(), StatusResponse.parser())
           .getRaftIndex();
@@ -87,7 +87,7 @@ final class Source implements AutoCloseable {
   /** Makes a change, which counts as made if etcd rejects it with the given text. */
   void change(String method, Message.Builder request, String alreadyMade) {
     try {
-      var unused = call(method, request.build(), HeaderResponse.parser());
+      var _ = call(method, request.build(), HeaderResponse.parser());
     } catch (SourceException e) {
       if (!e.says(alreadyMade)) {
         throw e;
@@ -96,12 +96,12 @@ final class Source implements AutoCloseable {
   }
 
   void change(String method, Message.Builder request) {
-    var unused = call(method, request.build(), HeaderResponse.parser());
+    var _ = call(method, request.build(), HeaderResponse.parser());
   }
 
   /** Makes a call as another user. */
   void callAs(String otherToken, String method, Message request) {
-    var unused =
+    var _ =
         retried(
             () -> await(link.start(method, request, otherToken, false), HeaderResponse.parser()));
   }

@@ -52,8 +52,7 @@ final class SourceCall implements AutoCloseable {
     Buffer body = Buffer.buffer().appendByte((byte) 0).appendInt(bytes.length).appendBytes(bytes);
     context.runOnContext(now -> {
       try {
-        var unused =
-            client.request(head).onComplete(open -> send(open, body, staysOpen), this::broke);
+        var _ = client.request(head).onComplete(open -> send(open, body, staysOpen), this::broke);
       } catch (IllegalStateException closed) {
         broke(closed);
       }
@@ -62,11 +61,11 @@ final class SourceCall implements AutoCloseable {
 
   private void send(HttpClientRequest open, Buffer body, boolean staysOpen) {
     request = open.setChunked(true).exceptionHandler(this::broke);
-    var unusedResponse = open.response().onComplete(this::receive, this::broke);
+    var _ = open.response().onComplete(this::receive, this::broke);
     if (isClosed) {
-      var unused = open.reset();
+      var _ = open.reset();
     } else {
-      var unused = (staysOpen ? open.write(body) : open.end(body)).onFailure(this::broke);
+      var _ = (staysOpen ? open.write(body) : open.end(body)).onFailure(this::broke);
     }
   }
 
@@ -151,7 +150,7 @@ final class SourceCall implements AutoCloseable {
     context.runOnContext(now -> {
       isClosed = true;
       if (request != null) {
-        var unused = request.reset();
+        var _ = request.reset();
       }
     });
   }

@@ -88,8 +88,8 @@ final class SourceLink implements AutoCloseable {
 
   /** Ends all calls, and goes on to the next member. */
   void reconnect() {
-    var unusedCalls = calls.close();
-    var unusedStreams = streams.close();
+    var _ = calls.close();
+    var _ = streams.close();
     calls = newClient();
     streams = newClient();
     current = (current + 1) % endpoints.size();
@@ -97,6 +97,6 @@ final class SourceLink implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = vertx.close();
+    var _ = vertx.close();
   }
 }

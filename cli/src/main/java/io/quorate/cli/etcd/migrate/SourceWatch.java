@@ -98,7 +98,7 @@ final class SourceWatch implements AutoCloseable {
   private SourceCall open() {
     checkSource.run();
     // Older releases accept a watch at the compacted revision, and leave out its deletions.
-    var unused = source.range(RangeRequest.newBuilder().setKey(Source.ZERO).setRevision(position));
+    var _ = source.range(RangeRequest.newBuilder().setKey(Source.ZERO).setRevision(position));
     var all =
         WatchCreateRequest.newBuilder()
             .setKey(Source.ZERO)

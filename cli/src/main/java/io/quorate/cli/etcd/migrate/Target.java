@@ -173,7 +173,7 @@ final class Target implements AutoCloseable {
             .put(marker, migrationId);
     batch.forEach((key, write) -> {
       ByteString value = write.value();
-      var unused =
+      var _ =
           value == null
               ? operations.delete(key.toByteArray())
               : operations.put(
@@ -203,8 +203,7 @@ final class Target implements AutoCloseable {
   /** Deletes the marker, if it is this migration's. */
   void release() {
     close();
-    var unused =
-        kv.commit(Transaction.when().value(marker, migrationId).then().delete(marker).build());
+    var _ = kv.commit(Transaction.when().value(marker, migrationId).then().delete(marker).build());
   }
 
   @Override

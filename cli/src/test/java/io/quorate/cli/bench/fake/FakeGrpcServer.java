@@ -112,7 +112,7 @@ public final class FakeGrpcServer implements AutoCloseable {
     List<Channel> open = List.copyOf(connections);
     connections.clear();
     for (Channel channel : open) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 
@@ -165,7 +165,7 @@ public final class FakeGrpcServer implements AutoCloseable {
       if (out == null) {
         trailers.status("200");
       } else {
-        var unused =
+        var _ =
             context.write(
                 new DefaultHttp2HeadersFrame(
                     new DefaultHttp2Headers()
@@ -173,9 +173,9 @@ public final class FakeGrpcServer implements AutoCloseable {
                         .set("content-type", "application/grpc")));
         ByteBuf data = context.alloc().buffer();
         data.writeByte(0).writeInt(out.length).writeBytes(out);
-        unused = context.write(new DefaultHttp2DataFrame(data));
+        var _ = context.write(new DefaultHttp2DataFrame(data));
       }
-      var unused = context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true));
+      var _ = context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true));
     }
   }
 }

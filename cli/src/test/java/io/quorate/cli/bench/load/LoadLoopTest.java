@@ -190,7 +190,7 @@ class LoadLoopTest {
       Schedule schedule = new Schedule(0, window, 900, 0, share, 3);
       assertThat(schedule.nextIntended()).isCloseTo(share * SECOND / 900, within(1L));
       while (schedule.due(SECOND - 1)) {
-        long unused = schedule.take(SECOND - 1);
+        var _ = schedule.take(SECOND - 1);
         taken++;
       }
     }
@@ -199,7 +199,7 @@ class LoadLoopTest {
     for (int share = 0; share < 3; share++) {
       Schedule schedule = new Schedule(0, window, 0, 100, share, 3);
       while (schedule.due(1)) {
-        long unused = schedule.take(1);
+        var _ = schedule.take(1);
         limited++;
       }
     }

@@ -66,7 +66,7 @@ public record DownloadActions(BackupActions backups, NodeClient nodes, AuditTrai
     if (call.request().backupKey() != null) {
       // A caller that chooses the key can decrypt the file.
       Access.authorize(call.caller(), Permission.BACKUP_RESTORE);
-      var unused = calls().activeTenant(call.caller());
+      var _ = calls().activeTenant(call.caller());
     }
     BeginTransferRequest begin =
         BeginTransferRequest.newBuilder()

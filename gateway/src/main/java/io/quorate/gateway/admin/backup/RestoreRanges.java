@@ -102,7 +102,7 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
   /** This cluster's backups that have all keys of a tenant, oldest first. */
   private Future<List<BackupInfo>> candidates(Principal caller, @Nullable String tenant) {
     if (tenant != null && !caller.isStaff()) {
-      var unused = backups.catalogs().tenantOf(caller, tenant);
+      var _ = backups.catalogs().tenantOf(caller, tenant);
     }
     // The backups of a former tenant with the same name are not the tenant's.
     Map<String, Integer> idByName =

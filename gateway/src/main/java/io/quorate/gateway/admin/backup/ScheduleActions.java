@@ -117,7 +117,7 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
     // An owner may keep a priority that staff have set.
     if (current(call.request().tenant())
         .noneMatch(set -> set.getPriority() == schedule.getPriority())) {
-      var unused = BackupActions.priority(call, call.request().priority());
+      var _ = BackupActions.priority(call, call.request().priority());
     }
     return schedule;
   }

@@ -42,7 +42,7 @@ record TransferCalls(CatalogSource catalogs, NodeClient nodes) {
     }
     String lines = header.replace(',', '\n');
     try {
-      var unused = MasterKeys.parse(lines);
+      var _ = MasterKeys.parse(lines);
     } catch (SealedException e) {
       throw ErrorCode.INVALID_ARGUMENT.error(
           "invalid key: it must be 32 bytes in base64; create one with: openssl rand -base64 32",

@@ -95,7 +95,7 @@ public final class LossAssessment {
         .filter(replica -> replica.getRevision() > 0)
         .max(
             Comparator.comparing((ReplicaStatus replica) -> replica.getRole().equals("leader"))
-                .thenComparing(ReplicaStatus::getRevision))
+                .thenComparingLong(ReplicaStatus::getRevision))
         .map(best -> best.getAbsentShardsList().stream())
         .orElseGet(() ->
             observation.catalog().getRoutesList().stream()

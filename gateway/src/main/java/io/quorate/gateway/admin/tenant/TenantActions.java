@@ -165,7 +165,7 @@ public record TenantActions(
 
   private static <T> void ifSet(@Nullable T value, Function<T, ?> setter) {
     if (value != null) {
-      var unused = setter.apply(value);
+      var _ = setter.apply(value);
     }
   }
 

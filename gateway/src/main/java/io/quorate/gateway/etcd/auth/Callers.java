@@ -189,7 +189,7 @@ public final class Callers {
 
     @Override
     public Principal current() {
-      var unused = user.refresh();
+      var _ = user.refresh();
       if (!certificates.isValid(holder)) {
         throw ErrorCode.UNAUTHENTICATED.error("the client certificate is no longer valid");
       }
@@ -234,7 +234,7 @@ public final class Callers {
    */
   private void missCertificate(HttpConnection connection) {
     if (TlsProviderChoice.missedCertificate(NettyChannels.of(connection))) {
-      var unused = connection.shutdown();
+      var _ = connection.shutdown();
       if (anonymousTenant.isPresent()) {
         throw EtcdException.own(
             GrpcStatus.UNAVAILABLE,

@@ -26,7 +26,7 @@ final class ClusterProbeTest {
       MovableClock clock = new MovableClock();
       TestCluster cluster = new TestCluster(3);
       ClusterProbe probe = new ClusterProbe(vertx, clock);
-      var unused =
+      var _ =
           probe
               .view(new TestCatalogs(cluster.catalog()), new FakeNodes(cluster))
               .toCompletionStage()

@@ -49,7 +49,7 @@ final class BoltWriter {
       meta.putInt(Bolt.MAGIC).putInt(FORMAT_VERSION).putInt(PAGE_BYTES).putInt(0);
       meta.putLong(rootPage).putLong(0).putLong(NO_FREELIST).putLong(pages).putLong(transaction);
       meta.putLong(Bolt.checksum(meta));
-      var unused = write(page(Bolt.META, 0, Bolt.META_BYTES).put(meta.rewind()));
+      var _ = write(page(Bolt.META, 0, Bolt.META_BYTES).put(meta.rewind()));
     }
   }
 
@@ -109,7 +109,7 @@ final class BoltWriter {
   boolean pad() {
     int pages = (int) Math.min(PADDING_STEP_PAGES, rootPage - nextPage);
     if (pages > 0) {
-      var unused = write(ByteBuffer.allocate(pages * PAGE_BYTES));
+      var _ = write(ByteBuffer.allocate(pages * PAGE_BYTES));
     }
     return pages > 0;
   }

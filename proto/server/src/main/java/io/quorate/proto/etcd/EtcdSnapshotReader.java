@@ -79,7 +79,7 @@ public final class EtcdSnapshotReader {
 
   /** Passes all versions on, newest first, so the first version of a key is its latest. */
   public void forEachVersion(Versions sink) throws IOException {
-    boolean unused =
+    boolean _ =
         bolt.visit(
             EtcdSchema.KEY,
             (flags, key, value) -> {
@@ -96,7 +96,7 @@ public final class EtcdSnapshotReader {
   }
 
   public void forEachLease(Leases sink) throws IOException {
-    boolean unused =
+    boolean _ =
         bolt.visit(
             EtcdSchema.LEASE,
             (flags, id, value) -> sink.accept(parse(StoredLease.parser(), value)));

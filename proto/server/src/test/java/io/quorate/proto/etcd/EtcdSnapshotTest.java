@@ -95,7 +95,7 @@ final class EtcdSnapshotTest {
     writeAndRead(entries);
 
     assertThat(keys).extracting(KeyValue::getModRevision).isSorted();
-    assertThat(keys.stream().sorted(Comparator.comparing(KeyValue::getVersion)).toList())
+    assertThat(keys.stream().sorted(Comparator.comparingLong(KeyValue::getVersion)).toList())
         .isEqualTo(
             entries.stream().map(one -> SnapshotPlan.keyValue(one, one.end().leaseId())).toList());
   }

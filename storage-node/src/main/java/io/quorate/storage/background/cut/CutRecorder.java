@@ -152,7 +152,7 @@ public final class CutRecorder {
     }
     CompletableFuture<Boolean> saved = new CompletableFuture<>();
     executor.execute(() -> {
-      var unused = beginTransfer().thenAccept(saved::complete);
+      var _ = beginTransfer().thenAccept(saved::complete);
     });
     return saved.completeOnTimeout(false, TRANSFER_WAIT_MS, TimeUnit.MILLISECONDS);
   }
@@ -160,7 +160,7 @@ public final class CutRecorder {
   private synchronized CompletionStage<Boolean> beginTransfer() {
     transferEndsAtMs = uptimeMs.getAsLong() + TRANSFER_WAIT_MS + TRANSFER_MS;
     CompletionStage<Boolean> saved = nextSaved;
-    var unused = tick();
+    var _ = tick();
     return saved;
   }
 
@@ -176,7 +176,7 @@ public final class CutRecorder {
   /** Ticks until the scheduler is shut down. */
   public void start(ScheduledExecutorService scheduler) {
     RepeatedTask tick = new RepeatedTask("recording a cut", this::tick);
-    var unused =
+    var _ =
         AlignedTimer.start(
             scheduler,
             0,
@@ -184,7 +184,7 @@ public final class CutRecorder {
             () -> {
               tick.run();
               if (needsExtraTick()) {
-                var unusedTimer = scheduler.schedule(tick, INTERVAL_MS / 2, TimeUnit.MILLISECONDS);
+                var _ = scheduler.schedule(tick, INTERVAL_MS / 2, TimeUnit.MILLISECONDS);
               }
             });
   }

@@ -44,7 +44,7 @@ final class GroupHolds {
     Hold hold = group.holdProposals();
     CompletableFuture<Long> drained =
         hold.drained().thenApply(done -> System.nanoTime()).toCompletableFuture();
-    var unused =
+    var _ =
         ended
             .completeOnTimeout(false, holdNanos, TimeUnit.NANOSECONDS)
             .thenRun(() -> {

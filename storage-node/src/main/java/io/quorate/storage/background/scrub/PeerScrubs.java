@@ -35,7 +35,7 @@ public record PeerScrubs(String selfId, PeerCalls calls, CatalogFeed feed) {
   }
 
   private void call(String nodeId, ScrubRequest.Builder request) {
-    var unused =
+    var _ =
         calls
             .call(nodeId, Methods.NODE_SCRUB, request.build(), TIMEOUT_MS)
             .whenComplete((status, error) -> {

@@ -132,7 +132,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   private Progress progress(String groupId) {
-    return byGroup.computeIfAbsent(groupId, unused -> new Progress());
+    return byGroup.computeIfAbsent(groupId, _ -> new Progress());
   }
 
   private void round() {

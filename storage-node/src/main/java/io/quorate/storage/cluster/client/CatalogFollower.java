@@ -80,7 +80,7 @@ public final class CatalogFollower {
   }
 
   public void start() {
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       AlignedTimer.setPeriodic(vertx, IDLE_CHECK_MS, id -> wakeIfNeeded());
       wake();
     });
@@ -89,7 +89,7 @@ public final class CatalogFollower {
   /** Begins to watch if that has become necessary. For any thread. */
   public void wakeIfNeeded() {
     if (isNeeded.getAsBoolean()) {
-      context.runOnContext(ignored -> wake());
+      context.runOnContext(_ -> wake());
     }
   }
 
@@ -101,7 +101,7 @@ public final class CatalogFollower {
   }
 
   public void stop() {
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       closed = true;
       end();
       client.close().onFailure(error -> LOG.debug("the catalog's client", error));

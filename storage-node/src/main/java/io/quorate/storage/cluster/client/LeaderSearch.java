@@ -70,7 +70,7 @@ public final class LeaderSearch {
 
   private boolean commits(HostPort node, CatalogChange change) throws InterruptedException {
     try {
-      var unused =
+      var _ =
           await(
               () -> client.call(node.socketAddress(), Methods.CATALOG_CHANGE, change, TIMEOUT_MS));
       return true;
@@ -131,7 +131,7 @@ public final class LeaderSearch {
   /** Runs a call on the event loop. The call must have a timeout. */
   private <R> R await(Supplier<Future<R>> call) throws InterruptedException, ExecutionException {
     CompletableFuture<R> result = new CompletableFuture<>();
-    context.runOnContext(ignored ->
+    context.runOnContext(_ ->
         Future.succeededFuture()
             .compose(now -> call.get())
             .onComplete(result::complete, result::completeExceptionally));

@@ -64,7 +64,7 @@ public final class NodeDiscovery {
   /** Begins a round, unless one is in flight. */
   public void tick() {
     boolean needed = isNeeded.getAsBoolean();
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       remainingTicks = needed ? LINGER_TICKS : Math.max(0, remainingTicks - 1);
       if (remainingTicks == 0) {
         // Other nodes may get these addresses later.

@@ -49,7 +49,7 @@ public final class PeerCalls {
   public <Q, R> CompletionStage<R> call(
       String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
     CompletableFuture<R> result = new CompletableFuture<>();
-    context.runOnContext(ignored ->
+    context.runOnContext(_ ->
         send(nodeId, method, request, timeoutMs)
             .onComplete(result::complete, result::completeExceptionally));
     // The JDK's timer also ends calls that are pending when the event loop stops.

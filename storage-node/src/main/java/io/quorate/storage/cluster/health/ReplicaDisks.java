@@ -213,7 +213,7 @@ public final class ReplicaDisks {
     Report last = reports.get(nodeId);
     StatusRequest.Builder request = StatusRequest.newBuilder().setDiskOnly(true);
     if (last == null || last.tick() < tick - 1 || last.aboveReserveBytes() < AMPLE_BYTES) {
-      var unused =
+      var _ =
           nodes
               .status(nodeId, request.build(), TIMEOUT_MS)
               .whenComplete((status, error) -> replied(nodeId, status, error));

@@ -25,7 +25,7 @@ final class ClientLimits {
       return;
     }
     int now = open.incrementAndGet();
-    connection.closeHandler(ignored -> open.decrementAndGet());
+    connection.closeHandler(_ -> open.decrementAndGet());
     if (now > MAX_CONNECTIONS) {
       LOG.debug("{} connections of clients: closing one", now);
       connection.close();

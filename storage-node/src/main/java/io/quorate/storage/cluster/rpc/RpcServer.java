@@ -198,7 +198,7 @@ public final class RpcServer {
                 joinWithoutCopies(connection);
                 clientLimits.accept(connection);
                 // A connection without calls must close too.
-                var unused = services.machines().ofCaller(connection);
+                var _ = services.machines().ofCaller(connection);
               },
               new MachineGate(services.machines(), authenticator))
           .onSuccess(bound -> tls.ifPresent(credentials -> credentials.follow(bound, httpOptions)))

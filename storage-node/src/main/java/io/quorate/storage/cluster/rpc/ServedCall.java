@@ -56,7 +56,7 @@ public abstract class ServedCall<Q, R> {
     Future<Void> sent = grpc.response().end(response);
     // Vert.x may never complete a write that is still queued when its stream closes.
     (isStalled ? sent.timeout(STALLED_SECONDS, TimeUnit.SECONDS) : sent)
-        .onComplete(ignored -> afterSending.run());
+        .onComplete(_ -> afterSending.run());
   }
 
   /** Starts to read the request of a unary call. */

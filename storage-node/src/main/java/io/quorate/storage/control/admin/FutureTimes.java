@@ -72,7 +72,7 @@ public final class FutureTimes {
     for (GroupRecord group : view.getGroupsList()) {
       if (group.hasBackupSchedule()
           && !corrected(group.getBackupSchedule()).equals(group.getBackupSchedule())) {
-        var unused = BackupSchedules.update("", group.getGroupId(), this::corrected, catalog);
+        var _ = BackupSchedules.update("", group.getGroupId(), this::corrected, catalog);
       }
     }
   }

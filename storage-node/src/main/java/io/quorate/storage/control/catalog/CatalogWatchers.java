@@ -68,7 +68,7 @@ final class CatalogWatchers {
     }
 
     private void wake() {
-      context.runOnContext(ignored -> {
+      context.runOnContext(_ -> {
         isPending = true;
         proceed();
       });
@@ -103,7 +103,7 @@ final class CatalogWatchers {
 
     private void shutDown() {
       context.runOnContext(
-          ignored -> fail(GrpcFailure.of(ErrorCode.UNAVAILABLE, "the node is shutting down")));
+          _ -> fail(GrpcFailure.of(ErrorCode.UNAVAILABLE, "the node is shutting down")));
     }
 
     @Override

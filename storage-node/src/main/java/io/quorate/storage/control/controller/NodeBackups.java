@@ -158,7 +158,7 @@ public final class NodeBackups {
             new RevertCalls(nodeId, new RevertService(groups, feed), pageCalls, feed, stopping),
             revertHolds,
             stopping);
-    var unused = feed.subscribe(this::follow);
+    var _ = feed.subscribe(this::follow);
     takeovers.start(store, catalog, groups, clock::nowMs);
     catalog.prepareBy(
         new BackupPreparation(feed, cuts, store, monitor, () -> archiver.intervalMs() > 0));

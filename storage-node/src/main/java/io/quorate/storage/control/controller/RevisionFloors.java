@@ -149,7 +149,7 @@ public final class RevisionFloors {
   }
 
   private PendingStep step(Group group) {
-    return steps.computeIfAbsent(group.groupId(), unused -> new PendingStep());
+    return steps.computeIfAbsent(group.groupId(), _ -> new PendingStep());
   }
 
   private RecoveryMarker marker(Group group) {

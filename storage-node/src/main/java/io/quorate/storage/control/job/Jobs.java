@@ -210,7 +210,7 @@ public final class Jobs {
               .setResult(ErrorCode.CONFLICT.code())
               .setError(reason + "; start the job again");
       kindOf(running).cancel(job, catalog);
-      var unused = save(job, catalog);
+      var _ = save(job, catalog);
     }
   }
 

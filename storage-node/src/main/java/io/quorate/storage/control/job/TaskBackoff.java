@@ -71,7 +71,7 @@ public final class TaskBackoff {
 
   /** As {@link #call}, without a result. */
   public void run(String task, Runnable work) {
-    var unused =
+    var _ =
         call(
             task,
             () -> {

@@ -90,7 +90,7 @@ public final class NodeTakeovers {
     this.isStoreReadOnly = isStoreReadOnly;
     this.file = new TakeoverFile(dataDirectory);
     this.fence = new Fence(file.read(), System::nanoTime);
-    var unused =
+    var _ =
         feed.subscribe(view -> {
           fence.dropThoseOfOthers(view.getCluster().getClusterId());
           fence.follow(view.getCluster().getTakeoversList());
@@ -115,7 +115,7 @@ public final class NodeTakeovers {
     TakeoverWatch watch = new TakeoverWatch(files, fence, successors);
     ServerHeartbeat heartbeat = new ServerHeartbeat(files, nowMs);
     ofStore = () -> watch.finding().stream().toList();
-    var unused =
+    var _ =
         firstCheck
             .completeOnTimeout(false, firstCheckLimit.toMillis(), TimeUnit.MILLISECONDS)
             .thenRun(fence::checked);
@@ -177,7 +177,7 @@ public final class NodeTakeovers {
     if (isStoreReadOnly) {
       throw readOnly();
     }
-    var unused = firstCheck.join();
+    var _ = firstCheck.join();
     Outcome.Refused refusal = fence.refusal();
     if (refusal != null
         && refusal.code() == ErrorCode.CLUSTER_REPLACED
@@ -222,7 +222,7 @@ public final class NodeTakeovers {
                 .build(),
             REPORT_TIMEOUT_MS);
     isReporting = true;
-    var unused =
+    var _ =
         reply.whenComplete((changed, error) -> {
           if (error != null
               && GrpcFailure.unwrap(error) instanceof QuorateException rejection

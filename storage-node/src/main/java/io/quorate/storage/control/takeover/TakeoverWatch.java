@@ -61,7 +61,7 @@ final class TakeoverWatch {
       }
     }
     ignored = untrusted;
-    return undone;
+    return List.copyOf(undone);
   }
 
   void pollSuccessors() {

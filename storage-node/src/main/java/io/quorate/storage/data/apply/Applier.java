@@ -462,7 +462,7 @@ final class Applier {
       // A former owner that has not learned of the handover still takes its rows for current ones.
       return new Outcome.Refused(ErrorCode.REVISION_IN_FUTURE);
     }
-    var unused = erase(new Command.Erase(Command.Erase.Step.ENABLE));
+    var _ = erase(new Command.Erase(Command.Erase.Step.ENABLE));
     revision++;
     purges.purgedKeys(purge.tenantId(), purge.names(), position());
     return new Outcome.Revised(tenants.of(purge.tenantId()).current(revision));
@@ -637,7 +637,7 @@ final class Applier {
       revision++;
       ownership = ownership.withPauses(pauses.records());
       if (pause.step() == Command.Pause.Step.COMMIT_AND_COMPACT) {
-        var unused =
+        var _ =
             revise(
                 new Operation.Revise(pause.tenantId(), 0, 0, Operation.Revise.Action.COMPACT, 0));
       }

@@ -65,7 +65,7 @@ final class Preloader {
     try (StateView view = views.get()) {
       // The newest revision needs no search of the history.
       var store = view.handle().store();
-      var unused = store.get(key, store.position().revision());
+      var _ = store.get(key, store.position().revision());
     }
   }
 }

@@ -56,6 +56,7 @@ final class ParallelCommits {
     final Map<Long, Decision> decisions = new LinkedHashMap<>();
 
     /** Attempts that wait until no commit is left to confirm; their admission bounds them. */
+    @SuppressWarnings("UndefinedEquals") // A future equals only itself.
     final Set<CompletableFuture<Boolean>> waits = new LinkedHashSet<>();
 
     int decides;

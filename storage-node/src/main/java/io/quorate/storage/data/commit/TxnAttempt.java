@@ -149,7 +149,7 @@ final class TxnAttempt {
       return decide(plan.homePart(prepares.votes()));
     }
     mayBeCommitted = true;
-    var unused = prepares.charged(own);
+    var _ = prepares.charged(own);
     deliver.run();
     return confirmed.get();
   }

@@ -473,7 +473,7 @@ public final class Group implements AutoCloseable {
    * and fails as {@link #readOwn} does unless this replica leads.
    */
   public StateView confirmedView() {
-    var unused = reads.linearizable(StateView::position).toCompletableFuture().join();
+    var _ = reads.linearizable(StateView::position).toCompletableFuture().join();
     return machine.view();
   }
 

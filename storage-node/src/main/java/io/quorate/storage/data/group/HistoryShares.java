@@ -81,6 +81,6 @@ record HistoryShares(SortedMap<Long, HistoryUsage> usage, CompactRevisions compa
         }
       }
     });
-    return commands;
+    return List.copyOf(commands);
   }
 }

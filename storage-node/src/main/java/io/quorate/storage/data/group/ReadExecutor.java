@@ -210,33 +210,30 @@ final class ReadExecutor {
             : compacted(wanted, Math.max(oldest, ownCompact));
       }
     }
-    if (operation instanceof ReadOperation.Get get) {
-      return get(view, get, revision, unreturned);
-    } else if (operation instanceof ReadOperation.Versions versions) {
-      long oldest =
-          Math.max(view.oldestRevision(versions), oldestReadable(view, versions.tenantId()));
-      long purgedAt =
-          view.purgedAt(StoreKeys.of(versions.tenantId(), versions.shard(), versions.key()));
-      return new VersionReader(view, versions, Math.max(oldest, purgedAt), clock)
-          .page(revision, limits.scanTimeMs());
-    } else if (operation instanceof ReadOperation.KeptVersions kept) {
-      return KeptVersionReader.page(view, kept);
-    } else if (operation instanceof ReadOperation.FindChanges find) {
-      return new ChangeFinder(view, find, oldestReadable(view, find.tenantId())).step();
-    } else if (operation instanceof ReadOperation.Count count) {
-      return count(view, count, revision, unreturned);
-    } else if (operation instanceof ReadOperation.KeptDifferences kept) {
-      return new KeptDifferenceReader(view, kept, revision, clock, unreturned)
-          .page(limits.scanTimeMs());
-    } else if (operation instanceof ReadOperation.TenantState state) {
-      return state(view, state);
-    } else if (operation instanceof ReadOperation.Changes
-        || operation instanceof ReadOperation.EndPolls) {
-      return refused(ErrorCode.INVALID_ARGUMENT, "changes are asked for one at a time");
-    } else if (operation instanceof ReadOperation.OfLeases leases) {
-      return new LeaseReader(view, clock.nowMs(position), maxBytes, isContinued).read(leases);
-    }
-    return scan(view, (ReadOperation.Scan) operation, revision, maxBytes, unreturned);
+    return switch (operation) {
+      case ReadOperation.Get get -> get(view, get, revision, unreturned);
+      case ReadOperation.Versions versions -> {
+        long oldest =
+            Math.max(view.oldestRevision(versions), oldestReadable(view, versions.tenantId()));
+        long purgedAt =
+            view.purgedAt(StoreKeys.of(versions.tenantId(), versions.shard(), versions.key()));
+        yield new VersionReader(view, versions, Math.max(oldest, purgedAt), clock)
+            .page(revision, limits.scanTimeMs());
+      }
+      case ReadOperation.KeptVersions kept -> KeptVersionReader.page(view, kept);
+      case ReadOperation.FindChanges find ->
+          new ChangeFinder(view, find, oldestReadable(view, find.tenantId())).step();
+      case ReadOperation.Count count -> count(view, count, revision, unreturned);
+      case ReadOperation.KeptDifferences kept ->
+          new KeptDifferenceReader(view, kept, revision, clock, unreturned)
+              .page(limits.scanTimeMs());
+      case ReadOperation.TenantState state -> state(view, state);
+      case ReadOperation.Changes _, ReadOperation.EndPolls _ ->
+          refused(ErrorCode.INVALID_ARGUMENT, "changes are asked for one at a time");
+      case ReadOperation.OfLeases leases ->
+          new LeaseReader(view, clock.nowMs(position), maxBytes, isContinued).read(leases);
+      default -> scan(view, (ReadOperation.Scan) operation, revision, maxBytes, unreturned);
+    };
   }
 
   /** The highest of the limits that the group, the tenant's window and its own compaction set. */

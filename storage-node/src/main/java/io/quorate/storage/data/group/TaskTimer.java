@@ -13,7 +13,7 @@ public interface TaskTimer {
   TaskTimer SYSTEM =
       (delayMs, task) -> {
         CompletableFuture<Boolean> isDue = new CompletableFuture<>();
-        var unused =
+        var _ =
             isDue
                 .completeOnTimeout(true, delayMs, TimeUnit.MILLISECONDS)
                 .thenAccept(due -> {

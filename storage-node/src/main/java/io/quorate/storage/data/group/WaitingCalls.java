@@ -168,7 +168,7 @@ public record WaitingCalls(Group group, int waitMs, long arrivedNanos) {
       return;
     }
     List<O> locked = indexes.stream().map(operations::get).toList();
-    var unused =
+    var _ =
         group
             .locks()
             .inTurn(

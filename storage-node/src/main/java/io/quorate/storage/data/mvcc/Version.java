@@ -70,6 +70,7 @@ public record Version(
     return new Version(modRevision, createRevision, version, 1, 0, originRevision, stamp, PURGED);
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a sentinel.
   public boolean isPurged() {
     return value == PURGED;
   }

@@ -68,7 +68,7 @@ public final class IncrementSchedule {
   }
 
   private static void requestSnapshot(Group group) {
-    var unused =
+    var _ =
         group
             .replica()
             .snapshot()

@@ -33,7 +33,7 @@ final class RepairLimit {
   }
 
   private Deque<Long> recent(String groupId, long nowMs) {
-    Deque<Long> times = repairs.computeIfAbsent(groupId, unused -> new ArrayDeque<>());
+    Deque<Long> times = repairs.computeIfAbsent(groupId, _ -> new ArrayDeque<>());
     times.removeIf(atMs -> nowMs - atMs >= WINDOW_MS);
     return times;
   }

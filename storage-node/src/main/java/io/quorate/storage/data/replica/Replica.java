@@ -129,7 +129,7 @@ public final class Replica {
       Throwable failure = serving.group().machine().failure();
       if (failure != null) {
         closeQuietly(serving);
-        var unused = failed(failure, true);
+        var _ = failed(failure, true);
       }
     }
   }

@@ -39,7 +39,7 @@ public final class SnapshotSchedule {
     String groupId = replica.groupId();
     if (!replica.isLogNeededByFollower()
         && isDue(groupId, status.snapshotIndex(), status.appliedIndex(), nowMs)) {
-      var unused =
+      var _ =
           archives
               .create(replica)
               .whenComplete((done, error) -> {

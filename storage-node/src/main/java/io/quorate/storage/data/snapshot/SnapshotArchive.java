@@ -179,7 +179,7 @@ public final class SnapshotArchive {
   public synchronized void deleteNamed(String name) throws IOException {
     if (names.matcher(name + SUFFIX).matches()) {
       delete(directory.resolve(name + SUFFIX));
-      var unused = summarize();
+      var _ = summarize();
     }
   }
 
@@ -197,7 +197,7 @@ public final class SnapshotArchive {
       }
     }
     DurableFiles.syncDirectory(directory);
-    var unused = summarize();
+    var _ = summarize();
   }
 
   /** Deletes all but the newest snapshots. Raft's own copy is not affected. */
@@ -209,7 +209,7 @@ public final class SnapshotArchive {
     if (Files.isDirectory(directory)) {
       DurableFiles.syncDirectory(directory);
     }
-    var unused = summarize();
+    var _ = summarize();
   }
 
   /**

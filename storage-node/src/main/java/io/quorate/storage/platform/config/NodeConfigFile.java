@@ -302,7 +302,7 @@ public final class NodeConfigFile {
 
   /** The environment can't remove a key of the file, but can set it to empty. */
   private static Optional<Path> optionalPath(Settings settings, String key) {
-    return settings.text(key).filter(text -> !text.isBlank()).map(unused -> settings.path(key));
+    return settings.text(key).filter(text -> !text.isBlank()).map(_ -> settings.path(key));
   }
 
   private static BackupConfig backup(Settings settings, MasterKeySource masterKeys) {
@@ -322,7 +322,7 @@ public final class NodeConfigFile {
         settings.text("backup.s3.prefix").orElse(""),
         settings.required("backup.s3.region"),
         settings.text("backup.s3.endpoint").map(text -> endpoint(text, settings)),
-        settings.text("backup.s3.ca").map(unused -> settings.file("backup.s3.ca")),
+        settings.text("backup.s3.ca").map(_ -> settings.file("backup.s3.ca")),
         addressing(settings.required("backup.s3.addressing")));
   }
 

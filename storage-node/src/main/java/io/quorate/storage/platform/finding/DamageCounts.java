@@ -32,6 +32,6 @@ public final class DamageCounts {
   }
 
   private AtomicLong count(FileKind kind) {
-    return counts.computeIfAbsent(kind, unused -> new AtomicLong());
+    return counts.computeIfAbsent(kind, _ -> new AtomicLong());
   }
 }

@@ -57,7 +57,7 @@ public final class FrameWriter {
     this.stream = stream;
     this.maxQueuedBytes = maxQueuedBytes;
     this.onFailure = onFailure;
-    stream.drainHandler(ignored -> drain());
+    stream.drainHandler(_ -> drain());
   }
 
   /** Sets the listener for the bytes that leave the queue for the stream. On the event loop. */
@@ -92,7 +92,7 @@ public final class FrameWriter {
 
   private void schedule() {
     if (scheduled.compareAndSet(false, true)) {
-      context.runOnContext(ignored -> drain());
+      context.runOnContext(_ -> drain());
     }
   }
 

@@ -74,7 +74,7 @@ public final class NodeLoad {
       if (isMeasuring) {
         return OptionalDouble.empty();
       }
-      var unused = cpuLoad.getAsDouble();
+      var _ = cpuLoad.getAsDouble();
       isMeasuring = true;
     }
     try {

@@ -32,7 +32,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
 
   @Override
   public void openStream() {
-    grpc.endHandler(ignored -> {
+    grpc.endHandler(_ -> {
       hasCallerEnded = true;
       endIfDone();
     });
@@ -58,8 +58,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
         .require(groupId, false)
         .write(
             List.of(session.encode(keep, null)),
-            reply ->
-                context.runOnContext(ignored -> attempt(() -> respond(leaseId, groupId, reply))));
+            reply -> context.runOnContext(_ -> attempt(() -> respond(leaseId, groupId, reply))));
   }
 
   private void respond(long leaseId, String groupId, Reply<Outcome> reply) {

@@ -127,8 +127,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
       }
       readsInFlight = 1;
       cuts.take(merge.groups().stream().map(GroupRoute::groupId).toList(), session.tenantId())
-          .whenComplete(
-              (cut, error) -> context.runOnContext(ignored -> attempt(() -> pin(cut, error))));
+          .whenComplete((cut, error) -> context.runOnContext(_ -> attempt(() -> pin(cut, error))));
     }
 
     private void pin(Cut cut, @Nullable Throwable error) {

@@ -187,7 +187,7 @@ public final class KvService implements Service {
             } catch (RuntimeException e) {
               // Drain the request before failing the call, so that no message is left unread.
               GrpcFailure failure = GrpcFailure.of(e, grpc.fullMethodName());
-              grpc.handler(ignored -> {});
+              grpc.handler(_ -> {});
               grpc.endHandler(end -> failure.end(grpc.response()));
               return;
             }

@@ -99,7 +99,7 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
             new ReadFrames.Request(groupId, stale, List.of(operation)),
             reply -> {
               Reply<ReadResult> admitted = session.memory().admit(reply);
-              context.runOnContext(ignored -> {
+              context.runOnContext(_ -> {
                 pageBytes.merge(groupId, CallMemory.bytesOf(admitted), Long::sum);
                 attempt(() -> step.accept(admitted));
               });

@@ -29,7 +29,7 @@ public final class ReflectionService implements Service {
 
     @Override
     public void openStream() {
-      grpc.endHandler(ignored -> {
+      grpc.endHandler(_ -> {
         if (end()) {
           grpc.response().end();
         }

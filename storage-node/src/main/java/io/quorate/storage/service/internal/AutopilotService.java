@@ -31,7 +31,7 @@ public record AutopilotService(
 
   private AutopilotReply explain(AutopilotRequest request) {
     CatalogView view = feed.require();
-    var unused = new Leaders(view, groups).require(CatalogKeys.GROUP, false);
+    var _ = new Leaders(view, groups).require(CatalogKeys.GROUP, false);
     ObservedCluster observed =
         observation
             .get()

@@ -172,13 +172,14 @@ final class DataStream {
   }
 
   /** Sends a reply, from any thread. */
+  @SuppressWarnings("ReferenceEquality") // It asks which of the counters this is.
   private void answer(long call, AtomicInteger open, ByteWriter reply) {
     if (!offer(DataFrame.REPLY.frame(call, reply)) && !closed.get()) {
       abort("its reply queue is full");
     }
     // Opposite order to leave(), so that one of the two sees that no call is pending.
     if (open.decrementAndGet() == 0 && open == unanswered && leaving) {
-      context.runOnContext(ignored -> end());
+      context.runOnContext(_ -> end());
     }
   }
 
@@ -217,6 +218,6 @@ final class DataStream {
     }
     LOG.warn("closed a gateway's stream: {}", reason);
     closeWriter();
-    context.runOnContext(ignored -> VertxGrpc.reset(request));
+    context.runOnContext(_ -> VertxGrpc.reset(request));
   }
 }

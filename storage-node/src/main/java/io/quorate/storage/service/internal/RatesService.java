@@ -46,7 +46,7 @@ public record RatesService(
         server,
         method,
         request -> {
-          var unused = new Leaders(feed.require(), groups).require(CatalogKeys.GROUP, false);
+          var _ = new Leaders(feed.require(), groups).require(CatalogKeys.GROUP, false);
           return handler.apply(request);
         });
   }

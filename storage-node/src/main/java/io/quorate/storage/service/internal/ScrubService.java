@@ -25,7 +25,7 @@ public record ScrubService(Replicas replicas, Scrubber scrubber) implements Serv
     }
     if (request.getAppendEntry()) {
       // The caller repeats its request until it sees the entry.
-      var unused = replicas.led(groupId).map(group -> group.propose(new Command.Checkpoint(0, 0)));
+      var _ = replicas.led(groupId).map(group -> group.propose(new Command.Checkpoint(0, 0)));
     }
     return scrubber.status(groupId);
   }

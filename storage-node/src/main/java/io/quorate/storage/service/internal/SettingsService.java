@@ -23,7 +23,7 @@ public record SettingsService(
         Methods.SETTINGS_OF_GATEWAYS,
         ErrorCode.DEADLINE_EXCEEDED,
         request -> {
-          var unused = new Leaders(feed.require(), groups).require(CatalogKeys.GROUP, false);
+          var _ = new Leaders(feed.require(), groups).require(CatalogKeys.GROUP, false);
           return relay.forward(request);
         });
   }

@@ -228,14 +228,14 @@ public final class MachineService implements Service {
     MachineRecord machine = request.getMachine();
     try {
       if (!machine.getNodeAddress().isEmpty()) {
-        var unused =
+        var _ =
             signer.check(
                 CertificateKind.NODE,
                 machine.getName(),
                 hosts(machine.getNodeAddress(), machine, List.of()));
       }
       if (!machine.getGatewayAddress().isEmpty()) {
-        var unused =
+        var _ =
             signer.check(
                 CertificateKind.GATEWAY,
                 machine.getName(),
@@ -244,7 +244,7 @@ public final class MachineService implements Service {
     } catch (IllegalArgumentException e) {
       if (action != Action.REGISTER_FIRST) {
         Action harmless = request.getTokenSecret().isEmpty() ? Action.STATUS : Action.CHECK;
-        var unused = decide(change(signed, request.toBuilder().setAction(harmless).build()));
+        var _ = decide(change(signed, request.toBuilder().setAction(harmless).build()));
       }
       throw ErrorCode.CONFLICT.error("no certificate was issued: " + e.getMessage(), e);
     }

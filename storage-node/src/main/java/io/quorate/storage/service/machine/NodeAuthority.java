@@ -149,8 +149,7 @@ public final class NodeAuthority {
   }
 
   private void checkGatewayHosts(MachineAuthority signer, AuthorityConfig wanted) {
-    var unused =
-        signer.check(CertificateKind.GATEWAY, config.get().node().id(), wanted.gatewayHosts());
+    var _ = signer.check(CertificateKind.GATEWAY, config.get().node().id(), wanted.gatewayHosts());
   }
 
   /**

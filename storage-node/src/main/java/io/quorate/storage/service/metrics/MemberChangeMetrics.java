@@ -10,6 +10,7 @@ import io.quorate.internal.v1.GroupRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Counts the membership changes that have ended, at the leader of {@code meta}. Each group of the
@@ -32,7 +33,7 @@ public final class MemberChangeMetrics {
     List<String> groups = view.getGroupsList().stream().map(GroupRecord::getGroupId).toList();
     for (String groupId : List.copyOf(countersByGroup.keySet())) {
       if (!groups.contains(groupId)) {
-        countersByGroup.remove(groupId).values().forEach(registry::remove);
+        Objects.requireNonNull(countersByGroup.remove(groupId)).values().forEach(registry::remove);
       }
     }
     groups.forEach(groupId -> countersByGroup.computeIfAbsent(groupId, this::register));

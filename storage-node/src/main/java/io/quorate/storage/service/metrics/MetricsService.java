@@ -97,7 +97,7 @@ public final class MetricsService implements Service {
         MetricsHistory.STEP_MS
             - Math.floorMod(System.currentTimeMillis() - offsetMs + 10, MetricsHistory.STEP_MS)
             + 10;
-    var unused =
+    var _ =
         scheduler.schedule(
             () -> {
               // A scheduler that is shut down still runs its delayed tasks.
@@ -173,7 +173,7 @@ public final class MetricsService implements Service {
                       .toList());
             });
     // A call that fails leaves its node among the unanswered ones.
-    var unused =
+    var _ =
         CompletableFuture.allOf(calls)
             .whenCompleteAsync((done, failure) -> record.run(), scheduler);
   }
@@ -186,7 +186,7 @@ public final class MetricsService implements Service {
     String member =
         members.get(
             Math.floorMod(System.currentTimeMillis() / MetricsHistory.STEP_MS, members.size()));
-    var unused =
+    var _ =
         peers
             .call(member, Methods.NODE_BACKFILL_METRICS, history.inventory(), TIMEOUT_MS)
             .thenAcceptAsync(history::backfill, scheduler)

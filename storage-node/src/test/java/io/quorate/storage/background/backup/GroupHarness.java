@@ -36,7 +36,7 @@ public final class GroupHarness {
 
   public static Group group(Path directory, BooleanSupplier diskFull, LongSupplier wallClockMs) {
     Group group = open("g1", directory, diskFull, wallClockMs);
-    var unused =
+    var _ =
         group
             .propose(new Command.AssignShards(TENANT, 0, 0, EPOCH, true))
             .toCompletableFuture()

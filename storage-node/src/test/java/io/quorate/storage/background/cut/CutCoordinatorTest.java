@@ -102,7 +102,7 @@ class CutCoordinatorTest {
     CompletionStage<RoundReply> reply = confirmSecondGroup();
 
     fixture.replica("g2").electAgain(() -> {});
-    var unused = fixture.put("g2", 1);
+    var _ = fixture.put("g2", 1);
     fixture.replica("g2").release();
 
     assertThat(fixture.group("g2").leaderTerm()).isGreaterThan(term);
@@ -114,7 +114,7 @@ class CutCoordinatorTest {
     fixture.replica("g2").hold();
     CompletionStage<RoundReply> reply = confirmSecondGroup();
 
-    var unused = fixture.put("g2", 1);
+    var _ = fixture.put("g2", 1);
     fixture.replica("g2").release();
 
     assertThat(await(reply).getPointsMap()).containsOnlyKeys("g2");

@@ -102,7 +102,7 @@ class TransactionCutTest {
 
   @Test
   void aCommittedTransactionPreventsTheCutsThatItsTenantCouldUse() {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
 
     assertThat(confirmHome(SPREAD, homeRevision(), TxnCluster.GROUPS).getChangedList())
         .containsExactly("g1");
@@ -135,7 +135,7 @@ class TransactionCutTest {
 
   @Test
   void aPeriodicCutDoesNotWaitForACommitAndExcludesItsTenant() {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
 
     CutRecord record = periodicCut(any -> true);
 
@@ -164,7 +164,7 @@ class TransactionCutTest {
 
   @Test
   void periodicCutsExcludeOnlyAStuckTenantUntilItsCommitIsDelivered() throws Exception {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
 
     Cut cut = periodicCut();
 
@@ -184,7 +184,7 @@ class TransactionCutTest {
 
   @Test
   void onlyTheFirstPauseWaitsForAStuckCommit() {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
     periodicCut();
     periodicCut();
     holds.set(0);
@@ -200,7 +200,7 @@ class TransactionCutTest {
   @SlowTest
   @Tag(Suite.BACKUP)
   void aCutThatNeedsAStuckTenantNamesItAndHoldsWritesOnlyOnce() {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
 
     assertThatThrownBy(() -> await(cuts.take(TxnCluster.GROUPS, 0)))
         .hasMessageContaining("transaction of tenant t1")

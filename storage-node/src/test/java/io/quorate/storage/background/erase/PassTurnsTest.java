@@ -103,7 +103,7 @@ final class PassTurnsTest {
   @Test
   void aRemovedMemberIsNotAwaited() {
     finishRound();
-    var unused = beginSlowPass(n2);
+    var _ = beginSlowPass(n2);
     cluster.members.remove("n2");
     tick(10, n1, n3);
     assertThat(finished).containsExactly("n3", "n1");
@@ -142,7 +142,7 @@ final class PassTurnsTest {
   void aStuckReplicaDelaysTheOthersOnlyUntilTheLastQuarterOfTheDeadline() {
     finishRound();
     age(DEADLINE_MS / 4);
-    var unused = beginSlowPass(n2);
+    var _ = beginSlowPass(n2);
     tick(20, n1, n2, n3);
     assertThat(finished).isEmpty();
     age(DEADLINE_MS / 3);
@@ -157,7 +157,7 @@ final class PassTurnsTest {
   void aRoundThatIsAlreadyOverdueIsStillErasedInTurns() {
     finishRound();
     age(2 * DEADLINE_MS);
-    var unused = beginSlowPass(n2);
+    var _ = beginSlowPass(n2);
     tick(5, n1, n3);
     assertThat(finished).isEmpty();
     age(DEADLINE_MS / 10);

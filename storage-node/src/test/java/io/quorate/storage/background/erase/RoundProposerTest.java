@@ -83,6 +83,6 @@ final class RoundProposerTest {
   }
 
   private static void await(CompletionStage<?> stage) {
-    var unused = stage.toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+    var _ = stage.toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
   }
 }

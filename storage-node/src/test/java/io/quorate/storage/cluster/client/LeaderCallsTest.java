@@ -132,7 +132,7 @@ final class LeaderCallsTest {
   /** Makes calls one after the other. Their targets matter here, not their results. */
   private static void repeat(int times, Supplier<CompletionStage<UsageTotals>> call) {
     for (int i = 0; i < times; i++) {
-      var unused = call.get().handle((response, failure) -> true).toCompletableFuture().join();
+      var _ = call.get().handle((response, failure) -> true).toCompletableFuture().join();
     }
   }
 }

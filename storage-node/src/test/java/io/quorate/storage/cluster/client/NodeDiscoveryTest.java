@@ -27,8 +27,7 @@ final class NodeDiscoveryTest {
   @Test
   void aSilentAddressOutlastsTheAnswersThatLackItForABoundedTime() {
     NodeSource listsItOnce =
-        unused ->
-            Future.succeededFuture(lookups.getAndIncrement() == 0 ? List.of(SILENT) : List.of());
+        _ -> Future.succeededFuture(lookups.getAndIncrement() == 0 ? List.of(SILENT) : List.of());
     NodeDiscovery discovery =
         new NodeDiscovery(
             vertx,

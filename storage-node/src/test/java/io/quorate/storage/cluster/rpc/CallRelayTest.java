@@ -170,7 +170,7 @@ final class CallRelayTest {
     until(() -> !links.brokenLinks().isEmpty());
     assertThat(links.brokenLinks()).isEqualTo(Map.of("n1", "n2"));
 
-    var unused = serve(listed.port(), request -> request.response().end());
+    var _ = serve(listed.port(), request -> request.response().end());
 
     until(() -> links.relayTo(listed.socketAddress()) == null && links.problems().isEmpty());
   }
@@ -202,7 +202,7 @@ final class CallRelayTest {
                 .end(Buffer.buffer(new byte[8 << 20]));
     relay = addressOf(node);
 
-    var unused =
+    var _ =
         onLoop(() ->
             open(listed, WRITE)
                 .compose(HttpClientRequest::send)

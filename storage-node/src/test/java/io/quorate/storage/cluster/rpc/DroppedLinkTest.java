@@ -95,7 +95,7 @@ final class DroppedLinkTest {
             found.countDown();
           }
         });
-    var unused = found.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    var _ = found.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   /** A node that says that it reaches every other node. */

@@ -64,7 +64,7 @@ class InboundCallTest {
     }
 
     CompletableFuture<Void> handled = new CompletableFuture<>();
-    loop.runOnContext(ignored -> handled.complete(null));
+    loop.runOnContext(_ -> handled.complete(null));
     handled.get(10, TimeUnit.SECONDS);
     assertThat(uncaught).isEmpty();
     client.close().await();

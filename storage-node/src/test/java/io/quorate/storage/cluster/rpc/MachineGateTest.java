@@ -165,8 +165,7 @@ final class MachineGateTest {
             issue(files, CertificateKind.GATEWAY, "h2", key -> MachineProof.getDefaultInstance()));
     HttpClient gateway = client(own);
     CompletableFuture<?> closed = closure(open(gateway));
-    var unused =
-        issue(files, CertificateKind.GATEWAY, "h2", key -> proof(Kind.GATEWAY, "h2", key, h2));
+    var _ = issue(files, CertificateKind.GATEWAY, "h2", key -> proof(Kind.GATEWAY, "h2", key, h2));
     CompletableFuture<Boolean> loaded = new CompletableFuture<>();
     vertx.setPeriodic(
         20,
@@ -241,7 +240,7 @@ final class MachineGateTest {
 
   private static CompletableFuture<?> closure(HttpClientResponse stream) {
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
-    stream.request().connection().closeHandler(ignored -> closed.complete(true));
+    stream.request().connection().closeHandler(_ -> closed.complete(true));
     return closed;
   }
 

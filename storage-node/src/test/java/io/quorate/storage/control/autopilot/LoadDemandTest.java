@@ -39,7 +39,7 @@ final class LoadDemandTest {
       if (cluster.record.getAutopilot()) {
         cluster.step();
       } else {
-        var unused = cluster.decide();
+        var _ = cluster.decide();
       }
       values.add(missing());
     }

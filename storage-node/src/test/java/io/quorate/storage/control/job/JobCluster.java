@@ -151,7 +151,7 @@ final class JobCluster {
   }
 
   private void submit(TaskBackoff.PlannedChange planned) {
-    var unused =
+    var _ =
         runner
             .tasks()
             .track(

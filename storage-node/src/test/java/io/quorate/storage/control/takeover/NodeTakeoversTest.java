@@ -146,7 +146,7 @@ final class NodeTakeoversTest {
                 (proxy, method, arguments) -> {
                   if (method.getName().equals("list")) {
                     asked.complete(true);
-                    var unused = responds.join();
+                    var _ = responds.join();
                   }
                   try {
                     return method.invoke(directory, arguments);

@@ -446,32 +446,36 @@ class ModelTest {
       }
       String key = shard + text(((TxnStep.OnKey) step).key());
       Row row = data.get(key);
-      if (step instanceof TxnStep.Get get) {
-        return row == null
-            ? "nothing"
-            : row(row)
-                + (get.withoutValue() ? "" : text(row.value()))
-                + (row.expiresAtMs() == 0
-                    ? " -1 "
-                    : " " + Math.max(0, row.expiresAtMs() - model.stampMs) + " ")
-                + row.leaseId();
-      } else if (step instanceof TxnStep.Delete) {
-        data.remove(key);
-        changed |= row != null;
-        return "deleted " + (row == null ? 0 : 1);
-      } else if (step instanceof TxnStep.Put put) {
-        Lifetime lifetime = put.lifetime();
-        if (!model.hasLease(operation.tenantId(), operation.shard(), lifetime)) {
-          refusal = ErrorCode.LEASE_NOT_FOUND;
-          return null;
+      return switch (step) {
+        case TxnStep.Get get ->
+            row == null
+                ? "nothing"
+                : row(row)
+                    + (get.withoutValue() ? "" : text(row.value()))
+                    + (row.expiresAtMs() == 0
+                        ? " -1 "
+                        : " " + Math.max(0, row.expiresAtMs() - model.stampMs) + " ")
+                    + row.leaseId();
+        case TxnStep.Delete _ -> {
+          data.remove(key);
+          changed |= row != null;
+          yield "deleted " + (row == null ? 0 : 1);
         }
-        long expiresAtMs = lifetime.ttlMs() == 0 ? 0 : model.stampMs + lifetime.ttlMs();
-        return write(key, row, put.value(), expiresAtMs, lifetime.leaseId());
-      } else if (step instanceof TxnStep.Append append) {
-        String value = (row == null ? "" : latin(row.value())) + latin(append.suffix());
-        return write(key, row, value.getBytes(StandardCharsets.ISO_8859_1));
-      }
-      return increment(key, row, ((TxnStep.Increment) step).by());
+        case TxnStep.Put put -> {
+          Lifetime lifetime = put.lifetime();
+          if (!model.hasLease(operation.tenantId(), operation.shard(), lifetime)) {
+            refusal = ErrorCode.LEASE_NOT_FOUND;
+            yield null;
+          }
+          long expiresAtMs = lifetime.ttlMs() == 0 ? 0 : model.stampMs + lifetime.ttlMs();
+          yield write(key, row, put.value(), expiresAtMs, lifetime.leaseId());
+        }
+        case TxnStep.Append append -> {
+          String value = (row == null ? "" : latin(row.value())) + latin(append.suffix());
+          yield write(key, row, value.getBytes(StandardCharsets.ISO_8859_1));
+        }
+        default -> increment(key, row, ((TxnStep.Increment) step).by());
+      };
     }
 
     private @Nullable String increment(String key, @Nullable Row row, long by) {

@@ -162,7 +162,7 @@ public final class RandomCommands {
   private Operation once() {
     Operation operation = operation();
     RequestId requestId = new RequestId(operation.tenantId(), random.nextInt(20));
-    Operation first = firstById.computeIfAbsent(requestId, ignored -> operation);
+    Operation first = firstById.computeIfAbsent(requestId, _ -> operation);
     Operation sent = random.nextInt(4) == 0 ? operation : first;
     return Operation.Idempotent.of(requestId, sent.withEpoch(operation.epoch()));
   }

@@ -167,7 +167,7 @@ class ParallelCommitTest {
 
   @Test
   void anUnconfirmedCommitStopsReadsCutsAndMoves() {
-    var unused = decideWithoutConfirm("g2", "g3");
+    var _ = decideWithoutConfirm("g2", "g3");
 
     assertThat(await(cluster.get(KEYS.get(0), 0, false, 1))).isEqualTo("key_locked");
     assertThat(cluster.open("g1").oldestRecordsWithin(0, TxnCluster.GROUPS)).containsKey(SPREAD);
@@ -223,7 +223,7 @@ class ParallelCommitTest {
 
   @Test
   void laterTransactionsWaitWithoutLocksWhileAStageIsInDoubt() {
-    var unused = decideWithoutConfirm("g3");
+    var _ = decideWithoutConfirm("g3");
     cluster.loses = call -> call.getGroupId().equals("g3") || call.getCommand().hasResolve();
     electNewLeader();
     cluster.calls.clear();
@@ -247,7 +247,7 @@ class ParallelCommitTest {
 
   @Test
   void aGroupThatTheCatalogHasLostLeavesNoStageInDoubt() {
-    var unused = decideWithoutConfirm();
+    var _ = decideWithoutConfirm();
     cluster.forget("g3");
     electNewLeader();
 
@@ -284,8 +284,7 @@ class ParallelCommitTest {
 
   @Test
   void anAttemptThatMeetsALockReleasesItsKeysAndWaitsInOrder() {
-    var unused =
-        cluster.commitWithoutResolve(txn(add(TxnCluster.key("o", 0), 1), add(KEYS.get(1), 0)));
+    var _ = cluster.commitWithoutResolve(txn(add(TxnCluster.key("o", 0), 1), add(KEYS.get(1), 0)));
     cluster.loses = call -> call.getCommand().getResolve().getCommitsCount() > 0;
     CompletableFuture<Outcome> second = addOnce();
     Await.until(() -> cluster.group("g1").txnResults().of(TxnResultCounts.Result.YIELDED) == 1);
@@ -339,7 +338,7 @@ class ParallelCommitTest {
         .setId(-1)
         .setSucceeded(true)
         .setIntentRevision(prepared.getVote().getIntentRevision());
-    var unused = await(step("g2", resolve));
+    var _ = await(step("g2", resolve));
 
     // At its deadline, the call would fail instead of returning an outcome.
     assertThat(
@@ -360,10 +359,10 @@ class ParallelCommitTest {
         .group("g1")
         .onPublished(position -> {
           if (!hasEnded.get()) {
-            var unused = prepare("g1", withoutHomeKeys, ids.decrementAndGet());
+            var _ = prepare("g1", withoutHomeKeys, ids.decrementAndGet());
           }
         });
-    var unused = await(prepare("g1", withoutHomeKeys, ids.decrementAndGet()));
+    var _ = await(prepare("g1", withoutHomeKeys, ids.decrementAndGet()));
     cluster.addMember("g2", true);
 
     Outcome decided = await(cluster.run(OTHER_KEYS));
@@ -375,7 +374,7 @@ class ParallelCommitTest {
 
   @Test
   void aReceiptIsNotReportedAsALock() {
-    var unused = decideWithoutConfirm("g3");
+    var _ = decideWithoutConfirm("g3");
 
     assertThat(cluster.open("g2").oldestIntentMs(Long.MAX_VALUE)).isPositive();
     assertThat(cluster.open("g3").oldestIntentMs(Long.MAX_VALUE)).isZero();

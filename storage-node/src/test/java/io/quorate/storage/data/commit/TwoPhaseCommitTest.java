@@ -101,7 +101,7 @@ class TwoPhaseCommitTest {
   void aComparedRangeCanBeReadButGetsNoNewKey() {
     Compare isEmpty =
         new Compare.OfKeys(bytes("r"), bytes("s"), Compare.Sum.COUNT, Compare.Relation.EQUAL, 0);
-    var unused =
+    var _ =
         cluster.commitWithoutResolve(
             new Txn(List.of(isEmpty), List.of(add(AT_HOME, 1)), List.of()));
     String inRange = TxnCluster.key("r", 3);
@@ -197,7 +197,7 @@ class TwoPhaseCommitTest {
   @ParameterizedTest
   @CsvSource({"g1, g2", "g2, g1"})
   void aGroupThatTheCatalogHasLostLeavesNothingOpenInTheOthers(String lost, String other) {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
 
     cluster.forget(lost);
 
@@ -380,7 +380,7 @@ class TwoPhaseCommitTest {
 
   @Test
   void aRestoreWaitsItsTurnInsteadOfRacingWithTransactions() {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
     CompletableFuture<Reply<Outcome>> restored = new CompletableFuture<>();
     new WaitingCalls(cluster.group("g2"), WAIT_MS)
         .restore(
@@ -454,7 +454,7 @@ class TwoPhaseCommitTest {
     cluster.context =
         WriteContext.change(null, new VersionRules(List.of(new VersionRules.Rule(key, 5))));
     await(cluster.write(TxnCluster.put(IN_G2, "1234", Lifetime.FOREVER), WAIT_MS));
-    var unused =
+    var _ =
         cluster.commitWithoutResolve(
             TxnCluster.txn(TxnCluster.add(TxnCluster.KEYS.get(0), 1), TxnCluster.add(IN_G2, 1)));
     cluster.context = WriteContext.KEPT;

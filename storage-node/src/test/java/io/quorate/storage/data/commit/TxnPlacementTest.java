@@ -247,21 +247,23 @@ class TxnPlacementTest {
   }
 
   private static String text(StepResult result) {
-    if (result instanceof StepResult.Got got) {
-      Entry entry = got.entry();
-      return entry == null ? "absent" : text(entry);
-    } else if (result instanceof StepResult.Rows rows) {
-      return rows.count()
-          + " "
-          + rows.more()
-          + " "
-          + rows.entries().stream().map(TxnPlacementTest::text).toList();
-    } else if (result instanceof StepResult.Counted counted) {
-      return counted.value() + " v" + counted.version();
-    }
-    return result instanceof StepResult.Written written
-        ? "v" + written.version()
-        : result.toString();
+    return switch (result) {
+      case StepResult.Got got -> {
+        Entry entry = got.entry();
+        yield entry == null ? "absent" : text(entry);
+      }
+      case StepResult.Rows rows ->
+          rows.count()
+              + " "
+              + rows.more()
+              + " "
+              + rows.entries().stream().map(TxnPlacementTest::text).toList();
+      case StepResult.Counted counted -> counted.value() + " v" + counted.version();
+      default ->
+          result instanceof StepResult.Written written
+              ? "v" + written.version()
+              : result.toString();
+    };
   }
 
   private static String text(Entry entry) {

@@ -50,7 +50,7 @@ final class WatchedPartsTest {
   @Test
   void thePartsOfATransactionHaveItsIdAndTheirNumber() {
     long first = commit(TRANSFER);
-    var unused = commit(txn(add(KEYS.get(1), 1), add(KEYS.get(2), 1)));
+    var _ = commit(txn(add(KEYS.get(1), 1), add(KEYS.get(2), 1)));
     long second = commit(txn(add(KEYS.get(0), -2), add(KEYS.get(2), 1), add(KEYS.get(3), 1)));
     ReadResult.Changed changed = await(changes("g2", 0, "", ChangeFilter.ALL, 0));
     assertThat(changed.changes()).hasSize(4);
@@ -66,7 +66,7 @@ final class WatchedPartsTest {
 
   @Test
   void aTransactionThatOnlyReadsInOtherGroupsHasNoParts() {
-    var unused = commit(txn(new TxnStep.Get(bytes(KEYS.get(0)), false), add(KEYS.get(1), 1)));
+    var _ = commit(txn(new TxnStep.Get(bytes(KEYS.get(0)), false), add(KEYS.get(1), 1)));
     ReadResult.Changed changed = await(changes("g2", 0, "", WITH_PARTS, 0));
     assertThat(changed.changes()).hasSize(1);
     assertThat(changed.parts()).isEmpty();
@@ -77,7 +77,7 @@ final class WatchedPartsTest {
     long now = cluster.group("g2").machine().position().revision();
     CompletableFuture<ReadResult.Changed> plain = changes("g2", now, "z", ChangeFilter.ALL, 20_000);
     CompletableFuture<ReadResult.Changed> wanting = changes("g2", now, "z", WITH_PARTS, 20_000);
-    var unused = commit(txn(add(KEYS.get(1), 1), add(KEYS.get(2), 1)));
+    var _ = commit(txn(add(KEYS.get(1), 1), add(KEYS.get(2), 1)));
     assertThat(wanting).isNotDone();
     long id = commit(TRANSFER);
     assertThat(await(wanting).changes()).isEmpty();
@@ -92,7 +92,7 @@ final class WatchedPartsTest {
   @Test
   void aPageEndsWithItsLastPart() {
     for (int i = 0; i < Limits.MAX_CHANGES + 2; i++) {
-      var unused = commit(TRANSFER);
+      var _ = commit(TRANSFER);
     }
     ReadResult.Changed first = await(changes("g2", 0, "z", WITH_PARTS, 0));
     assertThat(first.parts()).hasSize(Limits.MAX_CHANGES);
@@ -101,7 +101,7 @@ final class WatchedPartsTest {
 
   @Test
   void theChangesOfOneRevisionAscendByKeyAcrossShards() {
-    var unused = commit(txn(add(key("b", 1), 1), add(key("a", 2), 1)));
+    var _ = commit(txn(add(key("b", 1), 1), add(key("a", 2), 1)));
     assertThat(await(changes("g2", 0, "", ChangeFilter.ALL, 0)).changes())
         .extracting(Change::key)
         .map(key -> new String(key, UTF_8))

@@ -128,7 +128,7 @@ class WholeReadsTest {
 
   @Test
   void aGroupDoesNotDenyATransactionThatItHasOnlyPrepared() {
-    var unused = cluster.commitWithoutResolve(TRANSFER);
+    var _ = cluster.commitWithoutResolve(TRANSFER);
     long number = cluster.open("g1").recordsOf(SPREAD).get(0).getNumber();
 
     assertThat(List.of(commits(revision("g2"), 0), commits(revision("g2"), number)))

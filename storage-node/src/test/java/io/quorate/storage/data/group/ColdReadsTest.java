@@ -37,8 +37,7 @@ final class ColdReadsTest {
 
   ColdReadsTest(@TempDir Path directory) {
     fixture = new GroupFixture(directory, GroupLimits.DEFAULT);
-    var unused =
-        fixture.write(put(0, "a", "1"), put(0, "b", "2"), put(0, "c", "3"), put(0, "hot", "4"));
+    var _ = fixture.write(put(0, "a", "1"), put(0, "b", "2"), put(0, "c", "3"), put(0, "hot", "4"));
     try (StateView view = fixture.machine.view()) {
       for (String key : List.of("a", "b", "c")) {
         InMemoryStores.evict(view.handle().store(), StoreKeys.of(TENANT, 0, utf8(key)));

@@ -53,7 +53,7 @@ class GroupMemoryTest {
   @Test
   void writesInFlightHoldMemoryUntilTheGroupCloses() {
     fixture.replica.hold();
-    var unused = fixture.submit(put(0, "a", "x".repeat(100_000)));
+    var _ = fixture.submit(put(0, "a", "x".repeat(100_000)));
     assertThat(fixture.memory.usedBytes(MemoryUse.WRITES)).isGreaterThan(300_000);
   }
 

@@ -180,7 +180,7 @@ class GroupWriteTest {
   void aDeposedLeaderAnswersItsWritesWithoutItsApplyThread() {
     fixture.replica.hold();
     Answers<Outcome> inFlight = fixture.submit(put(0, "a", "1"));
-    var unused = fixture.submit(put(0, "b", "1"));
+    var _ = fixture.submit(put(0, "b", "1"));
     Answers<Outcome> queued = fixture.submit(put(0, "c", "1"));
     fixture.replica.leader = false;
 

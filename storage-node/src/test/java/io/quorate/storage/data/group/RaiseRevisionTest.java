@@ -60,7 +60,7 @@ class RaiseRevisionTest {
 
   @Test
   void aReadThatARaiseOvertakesCanBeRetried() {
-    var unused = write(put(0, "a", "1"));
+    var _ = write(put(0, "a", "1"));
     CompletableFuture<?> read =
         fixture
             .group
@@ -134,7 +134,7 @@ class RaiseRevisionTest {
     Operation doubtful = new Operation.Idempotent(new RequestId(2, 2), 2, put(0, "b", "2"));
     long first = write(committed);
     long certain = position().revision();
-    var unused = write(doubtful);
+    var _ = write(doubtful);
     raise(new RaiseRevision(FLOOR, certain));
 
     assertThat(fixture.write(doubtful))
@@ -190,7 +190,7 @@ class RaiseRevisionTest {
   }
 
   private void raise(RaiseRevision raise) {
-    var unused = GroupFixture.await(fixture.group.raiseRevision(raise).toCompletableFuture());
+    var _ = GroupFixture.await(fixture.group.raiseRevision(raise).toCompletableFuture());
   }
 
   private Position position() {

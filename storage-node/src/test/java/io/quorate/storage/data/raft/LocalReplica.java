@@ -176,7 +176,6 @@ public final class LocalReplica implements FakeReplica {
     return error;
   }
 
-  /** Runs on the apply thread and waits. */
   /** Takes the leadership, and tells the machine. */
   public void stepDown() {
     leader = false;

@@ -137,7 +137,7 @@ final class SimulatedFileOperations extends FileSystemProvider {
 
   @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
-    var unused = find(path);
+    var _ = find(path);
   }
 
   private record Attributes(

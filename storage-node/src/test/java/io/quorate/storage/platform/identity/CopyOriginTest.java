@@ -31,13 +31,13 @@ class CopyOriginTest {
 
   @Test
   void anImageAtAnotherAddressIsACopy() {
-    var unused = start(home, ADDRESS, 100);
+    var _ = start(home, ADDRESS, 100);
     assertThat(start(home, "10.0.1.1:7101", 200)).isEqualTo(200);
   }
 
   @Test
   void anOperatorsStatementKeepsTheTimeThroughOneMove() throws IOException {
-    var unused = start(home, ADDRESS, 100);
+    var _ = start(home, ADDRESS, 100);
     Files.writeString(home.resolve("moved-from"), "quorate-moved-from 1 10.0.0.1:7101\n");
 
     assertThat(start(home, "10.0.1.1:7101", 200)).isEqualTo(100);
@@ -47,7 +47,7 @@ class CopyOriginTest {
 
   @Test
   void theStatementOfAnAbandonedMoveDoesNotHoldForALaterImage() throws IOException {
-    var unused = start(home, ADDRESS, 100);
+    var _ = start(home, ADDRESS, 100);
     Files.writeString(home.resolve("moved-from"), "quorate-moved-from 1 10.0.0.1:7101\n");
 
     assertThat(start(home, ADDRESS, 200)).isEqualTo(100);
@@ -56,7 +56,7 @@ class CopyOriginTest {
 
   @Test
   void copiedFilesAtTheSameAddressAreACopy(@TempDir Path copy) throws IOException {
-    var unused = start(home, ADDRESS, 100);
+    var _ = start(home, ADDRESS, 100);
     try (Stream<Path> files = Files.list(home)) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(file.getFileName()));
@@ -67,7 +67,7 @@ class CopyOriginTest {
 
   @Test
   void aDamagedRecordCountsAsACopy() throws IOException {
-    var unused = start(home, ADDRESS, 100);
+    var _ = start(home, ADDRESS, 100);
     Files.write(home.resolve("origin"), new byte[] {-1, 0});
     assertThat(start(home, ADDRESS, 200)).isEqualTo(200);
   }

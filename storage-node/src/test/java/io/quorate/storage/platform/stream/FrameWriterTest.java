@@ -30,7 +30,7 @@ class FrameWriterTest {
   private static final class SlowStream implements WriteStream<Buffer> {
     final List<Long> calls = new ArrayList<>();
     private boolean full = true;
-    private Handler<Void> drained = ignored -> {};
+    private Handler<Void> drained = _ -> {};
 
     void drain() {
       full = false;
@@ -87,7 +87,7 @@ class FrameWriterTest {
 
   private void onLoop(Runnable task) throws Exception {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       try {
         task.run();
         done.complete(null);

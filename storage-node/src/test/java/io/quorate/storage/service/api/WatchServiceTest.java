@@ -106,7 +106,7 @@ class WatchServiceTest extends SingleNodeTest {
               catalog.getEpoch(),
               Operation.Revise.Action.COMPACT,
               0);
-      var unused =
+      var _ =
           cluster
               .group("n1", route.getGroupId())
               .orElseThrow()

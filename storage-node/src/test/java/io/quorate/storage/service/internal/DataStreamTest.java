@@ -89,7 +89,7 @@ class DataStreamTest {
         .onSuccess(response -> {
           response.handler(this::received);
           response.errorHandler(e -> heard.add("reset"));
-          response.endHandler(ignored -> heard.add("end"));
+          response.endHandler(_ -> heard.add("end"));
         });
   }
 
@@ -166,7 +166,7 @@ class DataStreamTest {
 
   @Test
   void anIdleStreamEndsAtOnceWhenTheNodeShutsDown() throws Exception {
-    var unused = server.shutdown(60, TimeUnit.SECONDS);
+    var _ = server.shutdown(60, TimeUnit.SECONDS);
     assertThat(List.of(hear(), hear())).containsExactly("LAST 0 ", "end");
   }
 
@@ -196,7 +196,7 @@ class DataStreamTest {
       accepted.connection().closeHandler(disconnected::complete);
 
       // Both sides share this event loop, so the gateway reads nothing before it disconnects.
-      loop.runOnContext(ignored -> {
+      loop.runOnContext(_ -> {
         write.answer("x".repeat(1 << 20));
         loop.runOnContext(later -> stream.connection().close());
       });

@@ -21,7 +21,7 @@ final class MetricsServerTest {
 
   @AfterEach
   void stop() {
-    var unused = vertx.close().await();
+    var _ = vertx.close().await();
   }
 
   @Test

@@ -58,7 +58,7 @@ final class StuckLocksTest {
         });
     assertThat(cluster.open("g2").oldestIntentMs(stampMs + 12_000)).isEqualTo(12_000);
     cluster.heal();
-    var unused = await(transfer);
+    var _ = await(transfer);
     assertThat(findings(stampMs + 60_000)).isEmpty();
     assertThat(cluster.open("g2").oldestIntentMs(stampMs + 60_000)).isZero();
   }
@@ -114,9 +114,9 @@ final class StuckLocksTest {
     Await.until(() -> gauge(registry, "oldest_intent_seconds", "g2") > 0);
 
     cluster.heal();
-    var unused = await(transfer);
+    var _ = await(transfer);
     assertThat(await(read)).isEqualTo("1");
-    unused = await(cluster.run(txn(add(KEYS.get(0), 1), add(KEYS.get(1), Long.MAX_VALUE))));
+    var _ = await(cluster.run(txn(add(KEYS.get(0), 1), add(KEYS.get(1), Long.MAX_VALUE))));
     cluster.awaitIdle();
     assertThat(
             gauge(registry, "intents", "g2")
@@ -141,7 +141,7 @@ final class StuckLocksTest {
   @Test
   void theStatusHasTheShareOfWritesThatSpanShards() {
     for (int i = 0; i < 30; i++) {
-      var unused =
+      var _ =
           await(
               cluster.run(
                   i % 3 == 0

@@ -73,7 +73,7 @@ final class ApplyRightsIT {
     Identities users = client.identities("leak");
     String key = users.createApiKey("ci", "svc", List.of(), "1d").apiKey();
     String old = staff.runInProcess("export", "--tenant", "leak").orFail().out();
-    var unused = users.setDisabled("svc", true);
+    var _ = users.setDisabled("svc", true);
 
     assertThat(apply(file.formatted(""), "--yes").orFail().err())
         .contains("user svc of tenant leak stays disabled");
@@ -81,8 +81,7 @@ final class ApplyRightsIT {
     var user = new TenantDefinition.User("svc", List.of("writer"), true, false);
     var definition =
         new TenantDefinition("leak", null, null, null, null, null, null, null, null, List.of(user));
-    var unusedResult =
-        client.admin().call(new PutDefinition("leak", definition, false, false, null, null));
+    var _ = client.admin().call(new PutDefinition("leak", definition, false, false, null, null));
     assertThat(signsIn(key)).isFalse();
 
     assertThat(apply(file.formatted(", disabled: false"), "--yes").orFail().err())
@@ -161,7 +160,7 @@ final class ApplyRightsIT {
   void anExportNamesTheBlocksThatItLacks() throws IOException {
     apply("tenants: {name: blocking}\n" + issuer("idp", grant("x", "blocking", "reader")), "--yes")
         .orFail();
-    var unused = client.identities("blocking").setDisabled("idp:ada", true);
+    var _ = client.identities("blocking").setDisabled("idp:ada", true);
 
     assertThat(staff.runInProcess("export").orFail().err()).contains("blocking", "idp:ada");
   }
@@ -183,12 +182,12 @@ final class ApplyRightsIT {
   void anExportWithADeletedTenantsGrantAppliesAndNeverGivesItAgain() throws Exception {
     apply("tenants: {name: gone}\n" + issuer("grace", grant("old-team", "gone", "owner")), "--yes")
         .orFail();
-    var unused = client.admin().deleteTenant("gone", "1h");
+    var _ = client.admin().deleteTenant("gone", "1h");
     String exported = export();
     assertThat(apply(exported, "--prune").orFail().out()).startsWith("No changes");
 
-    unused = client.admin().undeleteTenant("gone");
-    unused = client.admin().deleteTenant("gone", "0s");
+    var _ = client.admin().undeleteTenant("gone");
+    var _ = client.admin().deleteTenant("gone", "0s");
     Await.untilTrue(
         "the purge",
         () -> client.admin().tenants().stream().noneMatch(tenant -> tenant.name().equals("gone")));

@@ -176,7 +176,7 @@ final class ConcurrentRightsIT {
   }
 
   private static void run(String command) throws IOException {
-    var unused = staff.runInProcess(command.split(" ")).orFail();
+    var _ = staff.runInProcess(command.split(" ")).orFail();
   }
 
   private static JsonNode get(String path) throws IOException {

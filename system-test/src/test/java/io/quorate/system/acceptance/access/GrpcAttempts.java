@@ -152,7 +152,7 @@ final class GrpcAttempts {
   private void watch(SplittableRandom random) {
     String after = victim.positions();
     ByteString sentinel = ByteString.copyFromUtf8("sentinel-" + sentinels++);
-    var unused = only(PublicMethods.KV_PUT, PutRequest.newBuilder().setKey(sentinel).build());
+    var _ = only(PublicMethods.KV_PUT, PutRequest.newBuilder().setKey(sentinel).build());
     Calls.Told<WatchResponse> told =
         calls.until(
             address,

@@ -150,7 +150,7 @@ final class Operations {
                 owner)
             .only()
             .getId();
-    var unused =
+    var _ =
         calls
             .grpc(
                 calls.gateway(),

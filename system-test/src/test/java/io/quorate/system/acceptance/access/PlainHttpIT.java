@@ -51,7 +51,7 @@ final class PlainHttpIT {
   PlainHttpIT(DevCluster cluster) {
     this.cluster = cluster;
     owner = cluster.client("default");
-    var unused = owner.identities().createServiceAccount(user, List.of("writer"));
+    var _ = owner.identities().createServiceAccount(user, List.of("writer"));
     key = owner.identities().createApiKey("plain", user, List.of(), "never");
   }
 
@@ -101,7 +101,7 @@ final class PlainHttpIT {
     assertThat(byKey("GET", path, "")).isEqualTo("200 " + value);
     assertThat(byKey("GET", "/v1/auth/whoami", "")).contains(user);
 
-    var unused = owner.identities().setRoles(user, List.of("reader"));
+    var _ = owner.identities().setRoles(user, List.of("reader"));
     Await.untilTrue("the new role", () -> byKey("PUT", path, "").startsWith("403"));
     owner.identities().deleteApiKey(key.id());
     Await.untilTrue("the revocation", () -> byKey("GET", path, "").startsWith("401"));
@@ -126,7 +126,7 @@ final class PlainHttpIT {
 
   @Test
   void theSpellingsOfOtherLanguagesAreUnderstoodOrExplained() throws Exception {
-    var unused = owner.kv().put(user, "hidden".getBytes(UTF_8));
+    var _ = owner.kv().put(user, "hidden".getBytes(UTF_8));
     assertThat(byKey("GET", "/v1/kv?keys_only=True&page_token=&prefix=" + user, ""))
         .contains(user)
         .doesNotContain("hidden");

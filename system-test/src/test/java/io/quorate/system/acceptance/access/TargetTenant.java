@@ -110,7 +110,7 @@ final class TargetTenant {
     var revisions =
         Json.parse(calls.http("GET", "/v1/kv?limit=1", owner, "").body()).required("revisions");
     List<String> positions = new ArrayList<>();
-    revisions.fields().forEachRemaining(e -> positions.add(e.getKey() + ":" + e.getValue()));
+    revisions.properties().forEach(e -> positions.add(e.getKey() + ":" + e.getValue()));
     for (int i = 0; i < 4; i++) {
       String key = "/v1/kv/hidden/" + hidden++ % 100;
       assertThat(calls.http("PUT", key, owner, MARK).status()).isIn(200, 201);

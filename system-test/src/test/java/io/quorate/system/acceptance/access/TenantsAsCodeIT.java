@@ -217,7 +217,7 @@ final class TenantsAsCodeIT {
     assertThat(admin.call(put("tagged", "b", first, null)).etag()).isEqualTo(second);
     String issuer =
         admin.putIssuer("tagged", "https://a.example.com", "a", "sub", List.of()).etag();
-    var unused = admin.putIssuer("tagged", "https://a.example.com", "b", "sub", List.of());
+    var _ = admin.putIssuer("tagged", "https://a.example.com", "b", "sub", List.of());
 
     for (AdminRequest<?> stale :
         List.of(
@@ -270,7 +270,7 @@ final class TenantsAsCodeIT {
 
   @Test
   void aPipelineCannotReplaceAllAdministratorsByNewOnes() throws IOException {
-    var unused = client.identities().createServiceAccount("ci", List.of("admin"));
+    var _ = client.identities().createServiceAccount("ci", List.of("admin"));
     Map<String, String> environment = new HashMap<>(staff.environment());
     environment.put(
         "QUORATE_TOKEN", client.identities().createApiKey("ci", "ci", List.of(), "1d").apiKey());

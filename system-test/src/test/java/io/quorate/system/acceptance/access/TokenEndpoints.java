@@ -61,7 +61,7 @@ final class TokenEndpoints implements AutoCloseable {
 
   private GrpcStatus ask(String node, String token) {
     try {
-      var unused =
+      var _ =
           calls.call(node, PublicMethods.KV_GET, GET, Map.of("authorization", "Bearer " + token));
       return GrpcStatus.OK;
     } catch (Refused refused) {

@@ -117,7 +117,7 @@ final class TwoTenants implements AutoCloseable {
         EndSessionsRequest.newBuilder().setUsername("admin").setSessionId(sessionId).build();
     for (IdentityChange step :
         List.of(change.setStartSession(start).build(), change.setEndSessions(end).build())) {
-      var unused =
+      var _ =
           nodes
               .calls()
               .call(

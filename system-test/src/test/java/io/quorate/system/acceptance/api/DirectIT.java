@@ -46,7 +46,7 @@ final class DirectIT {
   private QuorateClient direct(URI url) throws InterruptedException {
     QuorateClient client =
         QuorateClient.builder(url).direct().timeout(Duration.ofSeconds(60)).build();
-    var unused = client.auth().login("default", "admin", cluster.password());
+    var _ = client.auth().login("default", "admin", cluster.password());
     awaitDirectRead(client, bytes("direct/warm"));
     return client;
   }
@@ -57,7 +57,7 @@ final class DirectIT {
         "a response from a node",
         () -> {
           long before = client.directAnswers();
-          var unused = client.kv().get(key);
+          var _ = client.kv().get(key);
           return client.directAnswers() > before;
         });
   }

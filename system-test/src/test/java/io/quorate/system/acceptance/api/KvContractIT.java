@@ -92,7 +92,7 @@ final class KvContractIT {
   @ParameterizedTest
   @EnumSource
   void aTtlIsSetAndRemoved(Server server) throws IOException {
-    var unused = put(server, "key:'@k'");
+    var _ = put(server, "key:'@k'");
 
     expire(server, "key:'@k' ttl_ms:3600000");
     assertThat(get(server, "key:'@k'").getExpiresInMs()).isBetween(1L, 3_601_000L);
@@ -104,7 +104,7 @@ final class KvContractIT {
   @ParameterizedTest
   @EnumSource
   void eachOperationOfABatchHasItsOwnResult(Server server) throws IOException {
-    var unused = put(server, "key:'@text' value:'a'");
+    var _ = put(server, "key:'@text' value:'a'");
 
     List<BatchResult> results =
         batch(
@@ -200,7 +200,7 @@ final class KvContractIT {
   @Test
   void onlyANodeReadsAnEarlierRevisionInABatch() throws IOException {
     long revision = put(Server.GATEWAY, "key:'@k' value:'old'").getModRevision();
-    var unused = put(Server.GATEWAY, "key:'@k' value:'new'");
+    var _ = put(Server.GATEWAY, "key:'@k' value:'new'");
     String request = "operations{get{key:'@k' revision:" + revision + "}}";
 
     assertThat(codeOf(() -> batch(Server.GATEWAY, request))).isEqualTo("invalid_argument");
@@ -221,7 +221,7 @@ final class KvContractIT {
   }
 
   private void expire(Server server, String text) throws IOException {
-    var unused = call(server, PublicMethods.KV_EXPIRE, parse(text, ExpireRequest.class));
+    var _ = call(server, PublicMethods.KV_EXPIRE, parse(text, ExpireRequest.class));
   }
 
   private List<BatchResult> batch(Server server, String text) throws IOException {

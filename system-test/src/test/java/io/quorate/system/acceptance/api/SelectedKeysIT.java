@@ -122,7 +122,7 @@ final class SelectedKeysIT {
 
   private void undo(Command.Ended done) throws IOException {
     String line = done.err().lines().filter(one -> one.startsWith(UNDO)).findFirst().orElseThrow();
-    var unused = run(line.substring(UNDO.length()).replace("'", "") + " --yes");
+    var _ = run(line.substring(UNDO.length()).replace("'", "") + " --yes");
   }
 
   private String backUp() throws IOException {
@@ -175,13 +175,13 @@ final class SelectedKeysIT {
   void aRevertNeedsRightsOnAllThatCanMatchAndOnNothingBetween() throws Exception {
     createTenant(4);
     String before = position();
-    var unusedKeys = makeAMistake();
-    var unusedRole =
+    var _ = makeAMistake();
+    var _ =
         run(
             "role create app --read /r/pods/shop/ --write /r/pods/shop/ --read /v/ --write /v/ --read /s");
-    var unusedUser = owner.identities().createUser("app", List.of("app"), cluster.password());
+    var _ = owner.identities().createUser("app", List.of("app"), cluster.password());
     try (QuorateClient app = cluster.clientBuilder().build()) {
-      var unusedSession = app.auth().login(tenant, "app", cluster.password());
+      var _ = app.auth().login(tenant, "app", cluster.password());
 
       assertThatThrownBy(() ->
               app.admin()
@@ -238,11 +238,11 @@ final class SelectedKeysIT {
     createTenant(1);
     String revert = "kv revert --prefix= --before " + position();
     Map<String, String> right = keys();
-    var unusedKeys = makeAMistake();
+    var _ = makeAMistake();
     put("compact_rev_key", "7");
 
     assertThat(run(revert + " --dry-run --limit 100").out()).doesNotContain("compact_rev_key");
-    var unused = run(revert + " --yes");
+    var _ = run(revert + " --yes");
 
     right.put("compact_rev_key", "7");
     assertThat(keys()).isEqualTo(right);

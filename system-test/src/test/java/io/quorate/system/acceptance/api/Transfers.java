@@ -46,7 +46,7 @@ final class Transfers implements AutoCloseable {
     http = new KvApi(cluster);
     client = cluster.client("default");
     direct = QuorateClient.builder(cluster.url()).direct().timeout(Await.PATIENCE).build();
-    var unused = direct.auth().login("default", "admin", cluster.password());
+    var _ = direct.auth().login("default", "admin", cluster.password());
   }
 
   /** Returns whether the amount was transferred. */
@@ -114,7 +114,7 @@ final class Transfers implements AutoCloseable {
     Await.untilTrue(
         "the client has the routing table",
         () -> {
-          var unused = direct.kv().get(from);
+          var _ = direct.kv().get(from);
           return direct.directAnswers() > 0;
         });
     long before = direct.directAnswers();

@@ -74,7 +74,7 @@ final class TtlChangeIT {
   void theJavaClientAtTheNodes() throws InterruptedException {
     try (QuorateClient direct =
         QuorateClient.builder(cluster.url()).direct().timeout(Duration.ofMinutes(1)).build()) {
-      var unused = direct.auth().login("default", "admin", cluster.password());
+      var _ = direct.auth().login("default", "admin", cluster.password());
       Await.untilTrue(
           "a response from a node",
           () -> direct.kv().ttl("ttl/direct").isEmpty() && direct.directAnswers() > 0);
@@ -174,7 +174,7 @@ final class TtlChangeIT {
     String password = "a staple for the horse";
     cli.runInProcess("role create ttl-writer --write ttl/box/ --read ttl/other/".split(" ", -1))
         .orFail();
-    var unused = client.identities().createUser("ttl-writer", List.of("ttl-writer"), password);
+    var _ = client.identities().createUser("ttl-writer", List.of("ttl-writer"), password);
     client.kv().put("ttl/box/a", VALUE);
     String path = "/v1/kv/ttl/box/a";
     try (KvApi writer =

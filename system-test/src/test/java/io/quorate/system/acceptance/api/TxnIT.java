@@ -303,7 +303,7 @@ final class TxnIT {
     for (int i = 0; i < 10; i++) {
       String from = balance(random.nextInt(USERS));
       String to = balance(random.nextInt(USERS));
-      var unused =
+      var _ =
           kv.transact(
               patient,
               txn -> {

@@ -67,7 +67,7 @@ final class FakeKubelet {
     metricsPort.start();
     this.plane = plane;
     this.namespace = namespace;
-    var unused = threads.submit(this::pollUntilStopped);
+    var _ = threads.submit(this::pollUntilStopped);
   }
 
   Map<String, NodePod> nodes() {
@@ -98,7 +98,7 @@ final class FakeKubelet {
         nodePods.add(pod);
         seen.put(name(pod), new NodePod(pod.at("/spec/containers/0/image").asText(), isReady(pod)));
       } else if (startedJobs.add(uid(pod))) {
-        var unused = threads.submit(() -> runJob(pod));
+        var _ = threads.submit(() -> runJob(pod));
       }
     }
     readyCounts.add(seen.values().stream().filter(NodePod::isReady).count());

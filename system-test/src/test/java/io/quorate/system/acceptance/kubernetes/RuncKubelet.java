@@ -61,7 +61,7 @@ final class RuncKubelet {
       start(bundle, address(bundle.name()));
     } else if (container.runc().isAlive()) {
       if (updates) {
-        var unused = bundle.updateVolumes();
+        var _ = bundle.updateVolumes();
       }
       report(bundle, container, "Running", isReady(pod, container.address()));
     } else if (pod.at("/spec/restartPolicy").asText().equals("Never")) {

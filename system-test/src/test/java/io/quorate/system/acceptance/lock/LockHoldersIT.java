@@ -138,7 +138,7 @@ final class LockHoldersIT {
             keys + "e}/")
         .orFail();
     try (QuorateClient client = cluster.client("default")) {
-      var unused = client.identities().createUser(name, List.of(name), PASSWORD);
+      var _ = client.identities().createUser(name, List.of(name), PASSWORD);
     }
     List<String> suffixes = List.of("a", "b", "c", "d", "e", "f");
     String lease = http.postJson("/v1/leases", "{\"ttl\":\"5m\"}").json().required("id").asText();

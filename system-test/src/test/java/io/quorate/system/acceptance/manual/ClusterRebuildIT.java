@@ -55,7 +55,7 @@ final class ClusterRebuildIT {
         runbook.command("quorate backup create --cluster");
         QuorateClient client = client(lost, "acme", "ada", password);
         for (int i = 0; i < 100; i++) {
-          var unused = client.kv().put("after the backup/" + i, new byte[] {1});
+          var _ = client.kv().put("after the backup/" + i, new byte[] {1});
         }
         // Idle data groups write no files, but by this time they have had several intervals.
         long wantedMs = System.currentTimeMillis() + 3_000;
@@ -102,7 +102,7 @@ final class ClusterRebuildIT {
       DevCluster cluster, String tenant, String user, String password) {
     QuorateClient client =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
-    var unused = client.auth().login(tenant, user, password);
+    var _ = client.auth().login(tenant, user, password);
     return client;
   }
 

@@ -137,7 +137,7 @@ final class ConsulDiscoveryIT {
         "consul",
         List.of("consul", "agent", "-dev", "-config-file", cluster.path("consul.hcl")),
         Map.of("CHECKPOINT_DISABLE", "1"));
-    var unused =
+    var _ =
         Await.until(
             "Consul's ACLs",
             () -> tryShell("consul acl policy list"),

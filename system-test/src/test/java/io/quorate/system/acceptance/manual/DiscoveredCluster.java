@@ -123,7 +123,7 @@ final class DiscoveredCluster {
 
   /** Repeats a command of the CLI until it succeeds and prints the text. */
   void awaitOutput(String text, String... arguments) throws InterruptedException {
-    var unused =
+    var _ =
         Await.until(
             String.join(" ", arguments),
             () -> tryCli(arguments),

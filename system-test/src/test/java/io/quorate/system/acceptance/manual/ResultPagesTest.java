@@ -30,7 +30,7 @@ final class ResultPagesTest {
   @Test
   void captionHasTheCommandWithoutItsSeed() throws IOException {
     CommandLine line = new FaultTests().commandLine();
-    var unused = line.parseArgs("--built", "soak", "--seed", "7", "--minutes", "5", "--write");
+    var _ = line.parseArgs("--built", "soak", "--seed", "7", "--minutes", "5", "--write");
     CommandLine soak = Objects.requireNonNull(line.getSubcommands().get("soak"));
     ResultPage page = (ResultPage) Objects.requireNonNull(soak.getMixins().get("page"));
     assertThat(page.caption())

@@ -165,7 +165,7 @@ final class AlertsIT {
 
   private void raises(String alert, Failure failure) throws Exception {
     Set<String> before = firing();
-    Object unused = failure.happen();
+    var _ = failure.happen();
     Await.until(
         alert,
         PATIENCE,

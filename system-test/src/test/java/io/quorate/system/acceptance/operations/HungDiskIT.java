@@ -75,7 +75,7 @@ final class HungDiskIT {
     ExecutorService clients = Executors.newFixedThreadPool(BLOCKED_REQUESTS);
     Callable<?> deletion = () -> admin.send("DELETE", "/admin/v1/groups/g1/snapshots?keep=1", "");
     try {
-      var unused = clients.invokeAll(Collections.nCopies(BLOCKED_REQUESTS, deletion));
+      var _ = clients.invokeAll(Collections.nCopies(BLOCKED_REQUESTS, deletion));
     } finally {
       clients.shutdown();
     }

@@ -86,7 +86,7 @@ final class MembersIT {
     QuorateClient client = cluster.client("default");
     int count = 0;
     while (!ended.get()) {
-      var unused = client.kv().put("members/" + count++, new byte[100]);
+      var _ = client.kv().put("members/" + count++, new byte[100]);
     }
     return count;
   }

@@ -52,7 +52,7 @@ final class OperatorTasksIT {
 
   @Test
   void aNodeWithANewDiskReturnsByTheCommandThatHealthNames() throws Exception {
-    var unused = kv.put("disk", "kept".getBytes(UTF_8));
+    var _ = kv.put("disk", "kept".getBytes(UTF_8));
     assertThat(staff("cluster", "rejoin", "n2", "--yes").exitCode()).isEqualTo(ExitCode.CONFLICT);
     ServerProcess node = cluster.node("n2");
     node.kill();
@@ -77,8 +77,8 @@ final class OperatorTasksIT {
 
   @Test
   void aTruncationEmptiesAllLogsAndKeepsTheHistory() throws Exception {
-    var unused = kv.put("log", "old".getBytes(UTF_8));
-    var unusedToo = kv.put("log", "new".getBytes(UTF_8));
+    var _ = kv.put("log", "old".getBytes(UTF_8));
+    var _ = kv.put("log", "new".getBytes(UTF_8));
     cluster.awaitAgreement();
     long written = group().required("applied_index").asLong();
 

@@ -68,7 +68,7 @@ final class RandomCommandsIT {
       for (String group : GROUPS) {
         assertThat(votersOf(group)).as(group + ", seed " + SEED).isEqualTo(expected.get(group));
       }
-      long unused = cluster.awaitServing();
+      var _ = cluster.awaitServing();
     }
   }
 

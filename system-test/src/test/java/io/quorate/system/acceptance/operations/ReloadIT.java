@@ -176,10 +176,10 @@ final class ReloadIT {
 
     Await.until(
         "a backup", () -> staff("backup", "create", "--cluster"), made -> made.exitCode() == 0);
-    var unused = cluster.client("default").kv().put("archived", "later".getBytes(UTF_8));
+    var _ = cluster.client("default").kv().put("archived", "later".getBytes(UTF_8));
     String at = Instant.now().plusSeconds(3).toString();
     Await.until("the time", Instant::now, now -> now.isAfter(Instant.parse(at).plusSeconds(1)));
-    var unusedWrong = cluster.client("default").kv().put("archived", "wrong".getBytes(UTF_8));
+    var _ = cluster.client("default").kv().put("archived", "wrong".getBytes(UTF_8));
     String backup = cluster.admin().get("/admin/v1/backups").findValue("backup_id").asText();
     staff("restore", "in-place", backup, "default", "--at", at, "--yes").orFail();
     assertThat(cluster.client("default").kv().get("archived").orElseThrow().valueText())
@@ -189,7 +189,7 @@ final class ReloadIT {
     // The end of the archive must release the history that it has held.
     addToNodes("raft.history_ms: 1s");
     staff("cluster", "reload").orFail();
-    var unusedToo = cluster.client("default").kv().put("archived", "last".getBytes(UTF_8));
+    var _ = cluster.client("default").kv().put("archived", "last".getBytes(UTF_8));
     long revision = cluster.admin().get("/admin/v1/groups/g1").required("revision").asLong();
     Await.until(
         "the compaction",

@@ -82,7 +82,7 @@ record ReleaseWithBackups(Release release, String tenantBackup, String clusterBa
   /** A test that took an old file for damaged would keep restores from choosing it. */
   private void assertPassesItsTests(DevCluster cluster) throws Exception {
     Session staff = cluster.signIn("system");
-    var unused =
+    var _ =
         Await.value(
             "the upgrade has ended",
             Await.PATIENCE,

@@ -107,8 +107,8 @@ final class Transcript {
 
   private static void collect(JsonNode node, String pointer, Set<String> members) {
     if (node.isObject()) {
-      node.fields()
-          .forEachRemaining(member -> {
+      node.properties()
+          .forEach(member -> {
             String inner = pointer + "/" + member.getKey();
             members.add(inner);
             collect(member.getValue(), inner, members);

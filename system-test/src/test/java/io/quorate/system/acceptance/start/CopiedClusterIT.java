@@ -34,7 +34,7 @@ final class CopiedClusterIT {
       DevCluster.Preparation copying =
           data -> {
             List<String> command = List.of("cp", "-a", original.data().toString(), data.toString());
-            Command.Ended unused = Command.run(command, Map.of(), Await.PATIENCE).orFail();
+            var _ = Command.run(command, Map.of(), Await.PATIENCE).orFail();
             original.startAgain();
           };
       try (DevCluster copy = DevCluster.start("copy", ONE_NODE, copying)) {

@@ -117,7 +117,7 @@ final class ExpelIT {
   private QuorateClient writer(Path authorities) throws Exception {
     String key = on("a", "quorate api-key create k --user admin --tenant default").orFail().out();
     QuorateClient client = QuorateClient.builder(url()).ca(authorities).build();
-    var unused = client.auth().loginWithApiKey(key.strip());
+    var _ = client.auth().loginWithApiKey(key.strip());
     return client;
   }
 
@@ -137,7 +137,7 @@ final class ExpelIT {
   private static int write(QuorateClient client, AtomicBoolean stops) {
     int puts = 0;
     while (!stops.get()) {
-      var unused = client.kv().put("counter", Integer.toString(++puts).getBytes(UTF_8));
+      var _ = client.kv().put("counter", Integer.toString(++puts).getBytes(UTF_8));
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
     return puts;

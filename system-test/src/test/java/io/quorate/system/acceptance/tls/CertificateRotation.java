@@ -99,7 +99,7 @@ final class CertificateRotation {
   private static void issue(CertificateAuthority authority, CertificateKind holder, String name)
       throws IOException {
     boolean isClient = holder == CertificateKind.CLIENT;
-    Path unused =
+    var _ =
         authority.issue(
             holder,
             name,

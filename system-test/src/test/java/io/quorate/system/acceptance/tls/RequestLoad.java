@@ -69,7 +69,7 @@ public final class RequestLoad implements AutoCloseable {
   /** The Java client, which repeats what it may by its own rules. */
   RequestLoad with(QuorateClient.Builder builder) {
     QuorateClient client = builder.build();
-    var unused = client.auth().login("default", "admin", cluster.password());
+    var _ = client.auth().login("default", "admin", cluster.password());
     add(number -> {
       var written = client.kv().put("load/java", new byte[] {(byte) number});
       if (client.kv().get("load/java").isEmpty()) {

@@ -93,7 +93,7 @@ final class AccessUiIT {
         .contains(":" + cluster.url().getPort(), "Tenant: default");
     try (QuorateClient importer =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
-      var unused = importer.auth().loginWithApiKey(screen.page.locator("code.secret").innerText());
+      var _ = importer.auth().loginWithApiKey(screen.page.locator("code.secret").innerText());
       assertThat(importer.auth().whoami().roles()).containsExactly("reader");
     }
     screen.button("I have saved it").click();
@@ -198,7 +198,6 @@ final class AccessUiIT {
   }
 
   private static void staff(String command) throws IOException {
-    var unused =
-        new Cli(cluster, cluster.signIn("system")).runInProcess(command.split(" ")).orFail();
+    var _ = new Cli(cluster, cluster.signIn("system")).runInProcess(command.split(" ")).orFail();
   }
 }

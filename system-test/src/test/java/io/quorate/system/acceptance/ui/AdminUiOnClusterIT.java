@@ -106,9 +106,9 @@ final class AdminUiOnClusterIT {
   private void assertThatThePlanFollowsTheForm() throws IOException {
     try (QuorateClient client =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
-      var unusedLogin = client.auth().login("default", "admin", cluster.password());
+      var _ = client.auth().login("default", "admin", cluster.password());
       for (String key : List.of("planned/a", "planned/b", "planned0")) {
-        var unused = client.kv().put(key, new byte[1]);
+        var _ = client.kv().put(key, new byte[1]);
       }
     }
     screen.chooseInFirstRow("Restore in place…");
@@ -170,7 +170,7 @@ final class AdminUiOnClusterIT {
     try (QuorateClient client =
             QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
         Screen owner = new Screen(chromium.browser(), url(), ColorScheme.DARK, Screen.WIDE)) {
-      var unused = client.auth().login("default", "admin", cluster.password());
+      var _ = client.auth().login("default", "admin", cluster.password());
       for (int first = 0; first < 1_200; first += 600) {
         Batch people = new Batch();
         for (int i = first; i < first + 600; i++) {
@@ -192,7 +192,7 @@ final class AdminUiOnClusterIT {
       owner.waitForJob(" created.");
 
       assertThat(client.kv().deletePrefix("people/1".getBytes(UTF_8))).isEqualTo(311);
-      var unusedToo = client.kv().put("people/2", "moved".getBytes(UTF_8));
+      var _ = client.kv().put("people/2", "moved".getBytes(UTF_8));
       owner.chooseInFirstRow("Restore…");
       owner.failNext("/admin/v1/jobs/*");
       owner.failNext("/admin/v1/tenants");
@@ -279,7 +279,7 @@ final class AdminUiOnClusterIT {
             "settings")) {
       long start = System.nanoTime();
       screen.open("/ui/" + page);
-      var unused =
+      var _ =
           screen.page.waitForFunction(
               "() => document.querySelector('main h1') && !document.querySelector('main .skeleton')");
       long millis = (System.nanoTime() - start) / 1_000_000;

@@ -141,7 +141,7 @@ final class AdminUiPagesIT {
   @BeforeEach
   void signIn() throws IOException {
     client = QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
-    var unused = client.auth().login("default", "admin", cluster.password());
+    var _ = client.auth().login("default", "admin", cluster.password());
   }
 
   @AfterEach
@@ -174,7 +174,7 @@ final class AdminUiPagesIT {
   private void checkEveryPage(ColorScheme scheme, int width) {
     String suffix = "-" + scheme.name().toLowerCase(Locale.ROOT) + "-" + width;
     open(scheme, width, "system", "/ui/").heading("Healthy").waitFor();
-    var unused = client.kv().put("pages/" + MARKUP, MARKUP.getBytes(UTF_8));
+    var _ = client.kv().put("pages/" + MARKUP, MARKUP.getBytes(UTF_8));
     for (String page :
         List.of(
             "/ Healthy",
@@ -290,7 +290,7 @@ final class AdminUiPagesIT {
                   new StorageQuota(null, 1L, null),
                   null,
                   new NewTenant.Owner(user, cluster.password())));
-      var unused = owner.auth().login(tenant, user, cluster.password());
+      var _ = owner.auth().login(tenant, user, cluster.password());
       KeyGrant grant = KeyGrant.of(GrantInfo.ofPrefix(true, true, MARKUP.getBytes(UTF_8)));
       owner.admin().call(new CreateRole(tenant, List.of(grant), null));
       owner.admin().call(new CreateUser("v".repeat(128), List.of(tenant), null, true, null));
@@ -363,7 +363,7 @@ final class AdminUiPagesIT {
       many = many.put(("tree/many/" + i).getBytes(UTF_8), "x".getBytes(UTF_8));
     }
     assertThat(client.kv().batch(many)).allMatch(BatchResult::ok);
-    var unused = client.kv().put("tree/one", "first".getBytes(UTF_8));
+    var _ = client.kv().put("tree/one", "first".getBytes(UTF_8));
     var second = client.kv().put("tree/one", "second".getBytes(UTF_8));
     open(ColorScheme.LIGHT, Screen.WIDE, "default", "/ui/keys");
     screen.page.getByRole(AriaRole.LINK, named("tree/")).click();
@@ -381,7 +381,7 @@ final class AdminUiPagesIT {
     screen.page.getByText("The gateway does not respond").waitFor(hidden());
     screen.button("Edit").click();
     screen.enterValue("mine");
-    var unusedToo = client.kv().put("tree/one", "theirs".getBytes(UTF_8));
+    var _ = client.kv().put("tree/one", "theirs".getBytes(UTF_8));
     screen.waitForText("written");
     // The button is disabled as soon as the page has noticed the change.
     screen.page.locator("form.editor").evaluate("form => form.requestSubmit()");
@@ -404,7 +404,7 @@ final class AdminUiPagesIT {
     value.getByText("second").waitFor();
     // What was not shown is not deleted.
     screen.button("Delete…").click();
-    var unusedEither = client.kv().put("tree/one", "newer".getBytes(UTF_8));
+    var _ = client.kv().put("tree/one", "newer".getBytes(UTF_8));
     screen.button("Delete tree/one").click();
     screen.waitForText("precondition_failed");
     value.getByText("newer").waitFor();
@@ -423,7 +423,7 @@ final class AdminUiPagesIT {
 
   @Test
   void staffReadATenantsKeysAndItsAuditLogSaysSo() {
-    var unused = client.kv().put("staff/sees", "this".getBytes(UTF_8));
+    var _ = client.kv().put("staff/sees", "this".getBytes(UTF_8));
     open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/tenants/default");
     String partial = "{\"keys\":0,\"bytes\":0,\"complete\":false}";
     screen.page.route(
@@ -501,7 +501,7 @@ final class AdminUiPagesIT {
     screen.button("I have saved it").click();
     try (QuorateClient bot =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
-      var unused = bot.auth().loginWithApiKey(key);
+      var _ = bot.auth().loginWithApiKey(key);
       assertThat(bot.kv().get("bills/1")).isEmpty();
     }
     screen.button("Suspend…").click();

@@ -96,9 +96,9 @@ final class BackupsUiIT {
     new Random(1).nextBytes(value);
     String backup;
     try (QuorateClient owner = cluster.client("default")) {
-      var unused = owner.kv().put("large", value);
+      var _ = owner.kv().put("large", value);
       backup = backUp();
-      var unusedDeletion = owner.kv().delete("large");
+      var _ = owner.kv().delete("large");
     }
     open("default").button("Actions for " + backup).click();
     screen.button("Download…").click();
@@ -124,14 +124,14 @@ final class BackupsUiIT {
   void aRestoreInPlaceNamesItsChangesAboveTheConfirmation() throws IOException {
     try (QuorateClient owner = cluster.client("default")) {
       for (int i = 1; i <= 8; i++) {
-        var unused = owner.kv().put("config/" + i, new byte[] {1});
+        var _ = owner.kv().put("config/" + i, new byte[] {1});
       }
-      var unusedBackup = backUp();
+      var _ = backUp();
       for (int i = 1; i <= 6; i++) {
-        var unused = owner.kv().delete("config/" + i);
+        var _ = owner.kv().delete("config/" + i);
       }
       for (String key : List.of("config/7", "config/new", "other")) {
-        var unused = owner.kv().put(key, new byte[] {2});
+        var _ = owner.kv().put(key, new byte[] {2});
       }
     }
     open("default").chooseInFirstRow("Restore in place…");
@@ -162,7 +162,7 @@ final class BackupsUiIT {
     try (QuorateClient owner = cluster.client("default")) {
       List<String> keys = List.of("picked/a/shop/x", "picked/b/shop/x", "picked/a/blog/x");
       keys.forEach(key -> owner.kv().put(key, new byte[] {1}));
-      var unusedBackup = backUp();
+      var _ = backUp();
       keys.forEach(key -> owner.kv().delete(key));
     }
     open("default").chooseInFirstRow("Restore in place…");
@@ -180,7 +180,7 @@ final class BackupsUiIT {
 
   @Test
   void aRestoreShowsItsWarningAndItsPlanWithoutScrolling() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     String tenants =
         IntStream.range(0, 6)
             .mapToObj(i -> "{\"name\":\"team-%s\",\"groups\":[\"g1\"]}".formatted(i))
@@ -230,7 +230,7 @@ final class BackupsUiIT {
 
   @Test
   void theTimelineTellsPausesFromMissingChanges() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     screen.page.route(
         Pattern.compile("backup-status\\?tenant=default"),
         route ->
@@ -272,7 +272,7 @@ final class BackupsUiIT {
 
   @Test
   void aTimeCanBeChosenWhileTheSurveyFails() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     screen.page.route(
         Pattern.compile("backup-status"),
         route -> route.fulfill(new Route.FulfillOptions().setStatus(409).setBody(UPGRADING)));
@@ -285,7 +285,7 @@ final class BackupsUiIT {
 
   @Test
   void theOverviewCountsOnlyABackupOfTheClusterAsItsLast() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     JsonNode tenants = cluster.admin().get("/admin/v1/tenants");
     for (int i = 0; i < 5; i++) {
       ((ArrayNode) tenants.required("items"))
@@ -328,7 +328,7 @@ final class BackupsUiIT {
 
   @Test
   void anIncompletePreviewDoesNotClaimThatNothingChanges() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     screen.stubNext(
         "/admin/v1/backups/*:plan-restore",
         200,
@@ -345,7 +345,7 @@ final class BackupsUiIT {
 
   @Test
   void aRestoreWithAnObstacleIsNotOffered() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     List<Route> plans = screen.holdNext("/admin/v1/backups/*:plan-restore");
     open("system").chooseInFirstRow("Restore in place…");
     screen.page.getByLabel("Type default to confirm").fill("default");
@@ -417,7 +417,7 @@ final class BackupsUiIT {
 
   @Test
   void aChoiceAmongManyTenantsIsPreviewedBeforeItIsSubmitted() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     JsonNode backups = cluster.admin().get("/admin/v1/backups");
     ObjectNode ofCluster = ((ObjectNode) backups.requiredAt("/items/0")).put("tenant", "system");
     ArrayNode tenants = (ArrayNode) ofCluster.required("tenants");
@@ -479,7 +479,6 @@ final class BackupsUiIT {
   }
 
   private static void staff(String command) throws IOException {
-    var unused =
-        new Cli(cluster, cluster.signIn("system")).runInProcess(command.split(" ")).orFail();
+    var _ = new Cli(cluster, cluster.signIn("system")).runInProcess(command.split(" ")).orFail();
   }
 }

@@ -43,7 +43,7 @@ final class ChartsIT {
     DevCluster.AnotherGateway other = cluster.startGateway(Map.of());
     try (QuorateClient writer =
         QuorateClient.builder(other.url()).tokens(TokenStore.inMemory()).build()) {
-      var unused = writer.auth().login("default", "admin", cluster.password());
+      var _ = writer.auth().login("default", "admin", cluster.password());
       for (int i = 0; i < KEYS; i++) {
         writer.kv().put("key-" + i, "value".getBytes(UTF_8));
       }
@@ -77,12 +77,12 @@ final class ChartsIT {
     try (QuorateClient owner = cluster.client("default");
         QuorateClient staff = cluster.client("system")) {
       for (String range : List.of("15m", "24h")) {
-        var unused =
+        var _ =
             Await.until(
                 "the tenant's writes are in " + range,
                 () -> owner.admin().call(new GetTenantMetrics("default", range)),
                 ChartsIT::hasWrites);
-        unused =
+        var _ =
             Await.until(
                 "the cluster's writes are in " + range,
                 () -> staff.admin().call(new GetClusterMetrics(range)),
@@ -110,7 +110,7 @@ final class ChartsIT {
       cluster.awaitServing();
       // A member copies what it lacks at each of its samples.
       long restartedMs = System.currentTimeMillis();
-      var unused =
+      var _ =
           Await.until(
               nodeId + " is sampled again",
               metricsOf(staff, nodeId),

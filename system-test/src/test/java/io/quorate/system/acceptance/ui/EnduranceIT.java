@@ -112,7 +112,7 @@ final class EnduranceIT {
       assertThat(alerts(screen.page)).isEmpty();
       restartGateway(cluster, screen.page);
       screen.page.waitForTimeout(3 * windowMs);
-      var unused = kv.put(QUIET, VALUE);
+      var _ = kv.put(QUIET, VALUE);
 
       Assertions.assertAll(checks);
     }
@@ -203,7 +203,7 @@ final class EnduranceIT {
   private static Executable startLease(QuorateClient client) {
     byte[] key = "leased".getBytes(UTF_8);
     Lease lease = client.leases().hold(TTL, key);
-    var unused = client.kv().put(key, VALUE, PutOptions.DEFAULT.endsWith(lease));
+    var _ = client.kv().put(key, VALUE, PutOptions.DEFAULT.endsWith(lease));
     return () -> {
       try (lease) {
         assertThat(lease.onLost()).isNotDone();
@@ -231,7 +231,7 @@ final class EnduranceIT {
     RetryPolicy retries = new RetryPolicy(100, Duration.ofMillis(50), Duration.ofSeconds(2));
     QuorateClient client =
         open(QuorateClient.builder(cluster.url()).retries(retries).timeout(Duration.ofMinutes(1)));
-    var unused = client.auth().login("default", "admin", cluster.password());
+    var _ = client.auth().login("default", "admin", cluster.password());
     AtomicBoolean finish = new AtomicBoolean();
     List<Future<Long>> writers =
         IntStream.range(0, WRITERS)
@@ -280,14 +280,14 @@ final class EnduranceIT {
 
   private QuorateClient byPassword(DevCluster cluster) {
     QuorateClient client = open(QuorateClient.builder(cluster.url()));
-    var unused = client.auth().login("default", "admin", cluster.password());
+    var _ = client.auth().login("default", "admin", cluster.password());
     return client;
   }
 
   private QuorateClient byApiKey(DevCluster cluster, String name) {
     QuorateClient client = byPassword(cluster);
     String key = client.identities().createApiKey(name, "admin", List.of(), "1d").apiKey();
-    var unused = client.auth().loginWithApiKey(key);
+    var _ = client.auth().loginWithApiKey(key);
     return client;
   }
 

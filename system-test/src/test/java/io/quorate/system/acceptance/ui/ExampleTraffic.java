@@ -40,7 +40,7 @@ final class ExampleTraffic implements AutoCloseable {
             for (int key = 1; !isClosed; key++) {
               client.kv().put("sessions/" + key, "{\"cart\":[]}".repeat(500).getBytes(UTF_8));
               for (int i = 0; i < READS_PER_WRITE; i++) {
-                var unused =
+                var _ =
                     client.kv().get("sessions/" + (1 + ThreadLocalRandom.current().nextInt(key)));
                 double wave = Math.sin(2 * Math.PI * System.nanoTime() / period.toNanos());
                 TimeUnit.NANOSECONDS.sleep((long) (pause.toNanos() * (1.5 + wave / 2)));

@@ -48,12 +48,12 @@ final class FolderChangesIT {
     cluster = DevCluster.start("folder-changes", options.forBusyMachine());
     cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
     owner = cluster.client("default");
-    var unusedRule = owner.admin().setVersionRule("default", "config/".getBytes(UTF_8), 10);
+    var _ = owner.admin().setVersionRule("default", "config/".getBytes(UTF_8), 10);
     cli("role create deploys --write config/ --write ui/ --read ui/ --lock deploy");
     cli("user create ci --service-account --role deploys");
     key = owner.identities().createApiKey("release", "ci", List.of(), "1h");
     pipeline = QuorateClient.builder(cluster.url()).build();
-    var unusedTokens = pipeline.auth().loginWithApiKey(key.apiKey());
+    var _ = pipeline.auth().loginWithApiKey(key.apiKey());
     Await.until(
         "the gateway has the role",
         () -> pipeline.auth().whoami().grants(),
@@ -71,7 +71,7 @@ final class FolderChangesIT {
     for (int i = 0; i < 12; i++) {
       puts = puts.put(prefix + i, value.getBytes(UTF_8));
     }
-    var unused = pipeline.kv().commit(puts.build());
+    var _ = pipeline.kv().commit(puts.build());
   }
 
   private static List<String> changes(String prefix, int pageKeys) {
@@ -94,7 +94,7 @@ final class FolderChangesIT {
     assertThat(owner.kv().delete("config/3")).isTrue();
     owner.kv().put("plain/a", NONE);
     assertThat(owner.kv().delete("plain/a")).isTrue();
-    var unusedPurge = owner.kv().purge("plain/a".getBytes(UTF_8));
+    var _ = owner.kv().purge("plain/a".getBytes(UTF_8));
     List<String> all = List.of("admin deleted 1", "ci put 12", "ci put 12");
     assertThat(changes("config/", 15)).isEqualTo(all);
     assertThat(changes("config/", 8))
@@ -107,7 +107,7 @@ final class FolderChangesIT {
     assertThat(changes("config/", 15)).isEqualTo(all);
     assertThat(changes("plain/", 1)).containsExactly("admin deleted 1", "admin put 1");
 
-    var unused = owner.kv().compact(owner.kv().put("other", NONE).modRevision());
+    var _ = owner.kv().compact(owner.kv().put("other", NONE).modRevision());
     assertThat(changes("plain/", 1)).isEmpty();
     assertThat(changes("config/", 15)).isEqualTo(all);
     RecentChanges page =

@@ -80,7 +80,7 @@ final class HaltedDeliveryIT {
   void theStatusReadsOnlyABoundedAmountOfValues() throws Exception {
     try (QuorateClient client = cluster.client("default")) {
       for (int i = 0; i < 20; i++) {
-        var unused = client.kv().put("deliveries/{zz/}/" + i, new byte[1 << 20]);
+        var _ = client.kv().put("deliveries/{zz/}/" + i, new byte[1 << 20]);
       }
 
       assertThat(status(owner)).contains("only the first deliveries were checked");

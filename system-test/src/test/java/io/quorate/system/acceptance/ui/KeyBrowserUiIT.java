@@ -144,7 +144,7 @@ final class KeyBrowserUiIT {
         .runInProcess("role create drop --read box/open/ --write box/".split(" "))
         .orFail();
     try (QuorateClient owner = cluster.client("default")) {
-      var unused = owner.identities().createUser("dropper", List.of("drop"), password);
+      var _ = owner.identities().createUser("dropper", List.of("drop"), password);
     }
     kv.putAll(Map.of("box/secret", "hunter2", "box/open/a", "public"));
     try (KvApi dropper =

@@ -51,7 +51,7 @@ final class KeyHistoryUiIT {
 
   private static void createUser(String tenant, String name, String role) {
     try (QuorateClient staff = cluster.client("system")) {
-      var unused = staff.identities(tenant).createUser(name, List.of(role), PASSWORD);
+      var _ = staff.identities(tenant).createUser(name, List.of(role), PASSWORD);
     }
   }
 

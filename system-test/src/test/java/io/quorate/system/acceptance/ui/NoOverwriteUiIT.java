@@ -292,8 +292,7 @@ final class NoOverwriteUiIT {
   }
 
   private static void staff(String command) throws IOException {
-    var unused =
-        new Cli(cluster, cluster.signIn("system")).runInProcess(command.split(" ")).orFail();
+    var _ = new Cli(cluster, cluster.signIn("system")).runInProcess(command.split(" ")).orFail();
   }
 
   private static void createIssuer(String name, String... groups) throws IOException {

@@ -89,7 +89,7 @@ final class PasswordUiIT {
     screen.waitForText("Copy this now");
 
     try (QuorateClient elsewhere = QuorateClient.builder(cluster.url()).build()) {
-      var unused = elsewhere.auth().changePassword("system", "sam", OLD, NEW);
+      var _ = elsewhere.auth().changePassword("system", "sam", OLD, NEW);
     }
     screen.page.waitForCondition(
         () -> (boolean) screen.page.evaluate("document.querySelector('q-app').session.expired"));
@@ -103,7 +103,7 @@ final class PasswordUiIT {
 
   private void signInAsNewUser(String tenant, String name, String role, int width, String path) {
     try (QuorateClient owner = cluster.client(tenant)) {
-      var unused = owner.identities().createUser(name, List.of(role), OLD);
+      var _ = owner.identities().createUser(name, List.of(role), OLD);
     }
     String url = cluster.url().toString().replaceFirst("/$", "");
     screen =

@@ -51,7 +51,7 @@ final class TeamPagesIT {
     run(cluster.session(), "role create team --read mine/a/ --read mine/b/");
     try (QuorateClient owner = cluster.client("default")) {
       for (String role : List.of("writer", "team")) {
-        var unused = owner.identities().createUser(role, List.of(role), PASSWORD);
+        var _ = owner.identities().createUser(role, List.of(role), PASSWORD);
       }
     }
   }

@@ -32,7 +32,7 @@ final class WorkUiIT {
       cli.runInProcess(
               "tenant", "create", "reports", "--owner", "ann", "--password-file", passwordFile)
           .orFail();
-      var unused = busy.auth().login("reports", "ann", cluster.password());
+      var _ = busy.auth().login("reports", "ann", cluster.password());
       for (int i = 0; i < 20; i++) {
         busy.kv().put("key", new byte[100_000]);
         quiet.kv().put("key", new byte[1]);

@@ -157,7 +157,7 @@ public record AgeRuns(Scale scale) {
 
   private static QuorateClient signIn(DevCluster cluster, String tenant) {
     QuorateClient client = client(cluster.url());
-    var unused = client.auth().login(tenant, "admin", cluster.password());
+    var _ = client.auth().login(tenant, "admin", cluster.password());
     return client;
   }
 

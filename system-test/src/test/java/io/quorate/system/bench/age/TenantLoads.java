@@ -97,7 +97,7 @@ final class TenantLoads {
   private AgedQuorate createFilled(String name) {
     String key = ServiceTenants.create(admin, name, 2, List.of());
     QuorateClient client = AgeRuns.client(gateway);
-    var unused = client.auth().loginWithApiKey(key);
+    var _ = client.auth().loginWithApiKey(key);
     AgedQuorate store = new AgedQuorate(client);
     store.create(AgeLoad.keys(PREFIX, 0, TENANT_KEYS));
     return store;

@@ -90,7 +90,7 @@ public final class EtcdPeer implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(reaper);
     try {
       start();
-      var unused = awaitLeader();
+      var _ = awaitLeader();
     } catch (IOException | InterruptedException | RuntimeException | Error e) {
       close();
       throw e;

@@ -36,7 +36,9 @@ public final class FleetResults {
 
   private final Map<Case, List<String>> rows =
       new TreeMap<>(
-          Comparator.comparing(Case::planes).thenComparing(Case::part).thenComparing(Case::system));
+          Comparator.comparingInt(Case::planes)
+              .thenComparing(Case::part)
+              .thenComparing(Case::system));
   private final List<String> failures = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 

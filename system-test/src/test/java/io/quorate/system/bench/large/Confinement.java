@@ -32,7 +32,7 @@ final class Confinement implements AutoCloseable {
   Confinement(Round limits) throws IOException {
     this.limits = limits;
     limitMemory(limits.memoryBytes());
-    var unused = watcher.scheduleAtFixedRate(this::watch, 1, 1, TimeUnit.SECONDS);
+    var _ = watcher.scheduleAtFixedRate(this::watch, 1, 1, TimeUnit.SECONDS);
   }
 
   /** Memory that a process already has may stay charged to its former group, so add it early. */

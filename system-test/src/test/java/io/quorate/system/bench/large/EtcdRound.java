@@ -104,7 +104,7 @@ public final class EtcdRound {
   private URI probe(URI member) throws IOException {
     try (HttpConnection connection = new HttpConnection(member, PROBE_TIMEOUT_MS)) {
       requireValue(connection, dataset.keys() - 1);
-      var unused = call(connection, "put", Json.object().put("key", "probe".getBytes(UTF_8)));
+      var _ = call(connection, "put", Json.object().put("key", "probe".getBytes(UTF_8)));
       return member;
     }
   }

@@ -77,7 +77,7 @@ final class QuorateChecks {
       if (isLoaded) {
         requireValue(lastKeys[shard], read);
       }
-      var unused = kv.put(probeKeys[shard], "");
+      var _ = kv.put(probeKeys[shard], "");
       return Optional.empty();
     }
   }
@@ -87,7 +87,7 @@ final class QuorateChecks {
    * written, and that a sample of the values is right.
    */
   void verify(String tenant) throws IOException, InterruptedException {
-    var unusedGroups = cluster.awaitAgreement();
+    var _ = cluster.awaitAgreement();
     String path = "/admin/v1/tenants/" + tenant;
     long keys = dataset.keys() + (long) probeKeys.length;
     long bytes = dataset.bytes() + Arrays.stream(probeKeys).mapToInt(String::length).sum();

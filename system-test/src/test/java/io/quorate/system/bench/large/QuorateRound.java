@@ -109,7 +109,7 @@ public final class QuorateRound {
     if (phases.contains(Phase.BACKUP) || phases.contains(Phase.RESTORE)) {
       JsonNode backup = job(Quantity.BACKUP, Jobs.BACKUPS, "{}");
       if (phases.contains(Phase.RESTORE)) {
-        var unused = job(Quantity.RESTORE, Jobs.RESTORES, Jobs.restoreOf(backup, "restored"));
+        var _ = job(Quantity.RESTORE, Jobs.RESTORES, Jobs.restoreOf(backup, "restored"));
         checks.verify("restored");
         if (phases.contains(Phase.HEAP)) {
           measureHeaps();
@@ -133,7 +133,7 @@ public final class QuorateRound {
     RandomRequests requests = new RandomRequests(dataset, confinement, recorder, side::protocol);
     try {
       if (phases.contains(Phase.REQUESTS)) {
-        var unused = profiled(Quantity.GETS, () -> requests.measure(Quantity.GETS, Mix.GETS));
+        var _ = profiled(Quantity.GETS, () -> requests.measure(Quantity.GETS, Mix.GETS));
         LoadResult puts = profiled(Quantity.PUTS, () -> requests.measure(Quantity.PUTS, Mix.PUTS));
         recorder.add(Quantity.PUT_P99, puts.percentileMs(99), "");
       }
@@ -175,7 +175,7 @@ public final class QuorateRound {
     command.addAll(cluster.distribution().command("kv", "import", "-"));
     profiled(Quantity.LOAD, () -> Command.run(command, environment, DEADLINE)).orFail();
     try {
-      var unused = writing.get();
+      var _ = writing.get();
     } catch (ExecutionException e) {
       throw new IOException("the records were not all written", e);
     }
@@ -236,7 +236,7 @@ public final class QuorateRound {
       process.restart();
       confinement.add(List.of(process.pid()));
     }
-    var unused =
+    var _ =
         profiled(
             quantity,
             () -> {

@@ -21,7 +21,7 @@ record RandomRequests(
   /** Records the rate of a turn after a warm-up, and fails if a request fails. */
   LoadResult measure(Quantity quantity, Mix mix) throws IOException, InterruptedException {
     LoadSpec spec = LoadSpec.grpc(mix, 4, 16).of(dataset.workload(mix));
-    var unusedWarmUp = LoadGenerator.run(spec.plan(WARM_UP), to.apply(spec));
+    var _ = LoadGenerator.run(spec.plan(WARM_UP), to.apply(spec));
     long readBefore = confinement.readBytes();
     LoadResult result = LoadGenerator.run(spec.plan(TURN), to.apply(spec));
     if (result.failed() > 0) {
@@ -40,8 +40,8 @@ record RandomRequests(
       throws IOException, InterruptedException {
     WriteBack.await();
     confinement.limitMemory(replicas * dataset.bytes() / 2);
-    var unusedGets = measure(gets, Mix.GETS);
-    var unusedPuts = measure(puts, Mix.PUTS);
+    var _ = measure(gets, Mix.GETS);
+    var _ = measure(puts, Mix.PUTS);
     confinement.restoreMemory();
   }
 }

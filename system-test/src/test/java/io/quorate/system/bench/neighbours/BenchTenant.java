@@ -38,7 +38,7 @@ final class BenchTenant implements AutoCloseable {
 
   private QuorateClient signIn(QuorateClient.Builder builder) {
     QuorateClient signedIn = builder.timeout(Duration.ofMinutes(1)).build();
-    var unused = signedIn.auth().loginWithApiKey(apiKey);
+    var _ = signedIn.auth().loginWithApiKey(apiKey);
     return signedIn;
   }
 

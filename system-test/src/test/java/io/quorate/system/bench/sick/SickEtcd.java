@@ -100,7 +100,7 @@ final class SickEtcd implements SickSide, AutoCloseable {
 
   @Override
   public void write() throws IOException {
-    var unused = post(writer, "kv/put", PUT);
+    var _ = post(writer, "kv/put", PUT);
   }
 
   @Override

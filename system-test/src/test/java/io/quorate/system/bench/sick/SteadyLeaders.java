@@ -49,7 +49,7 @@ public final class SteadyLeaders {
         for (String node : cluster.nodeIds()) {
           disks.add(DelayedSyncs.slow(cluster.node(node).pid()));
         }
-        var unused = load("All with syncs of 1.5 seconds", side, afterLoad);
+        var _ = load("All with syncs of 1.5 seconds", side, afterLoad);
         for (Injection disk : disks) {
           disk.effect()
               .ifPresentOrElse(

@@ -86,7 +86,7 @@ public final class FanOut {
       watches.requireAll();
       List<Histogram> measured =
           latencies.subList(latencies.size() - plan.turns(), latencies.size());
-      measured.sort(Comparator.comparing(turn -> turn.getValueAtPercentile(99)));
+      measured.sort(Comparator.comparingLong(turn -> turn.getValueAtPercentile(99)));
       table.add(
           target.name(),
           turns.rate(),

@@ -84,7 +84,7 @@ final class Http2Watchers extends WatcherPool {
       context = active;
       ByteBuf out = active.alloc().buffer();
       Http2Frames.preface(WINDOW_BYTES, out);
-      var unused = active.writeAndFlush(out);
+      var _ = active.writeAndFlush(out);
     }
 
     void open(int watcher) {
@@ -106,7 +106,7 @@ final class Http2Watchers extends WatcherPool {
       } else {
         Http2Frames.keepData(dataAt, streamId, out);
       }
-      var unused = channel.writeAndFlush(out);
+      var _ = channel.writeAndFlush(out);
     }
 
     private void settle() {
@@ -124,7 +124,7 @@ final class Http2Watchers extends WatcherPool {
       if (channel != null) {
         ByteBuf out = channel.alloc().buffer(64);
         frame.accept(out);
-        var unused = channel.writeAndFlush(out);
+        var _ = channel.writeAndFlush(out);
       }
     }
 
@@ -158,7 +158,7 @@ final class Http2Watchers extends WatcherPool {
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
       failed("a connection with watches was broken off: " + cause);
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 

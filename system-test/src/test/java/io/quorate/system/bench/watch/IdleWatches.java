@@ -37,8 +37,7 @@ public final class IdleWatches {
       throws IOException, InterruptedException {
     try (QuorateSide side = new QuorateSide(DevCluster.start("watch-idle", CLUSTER))) {
       // A gateway that has served requests has its usual size.
-      var unused =
-          measuring.warmUp(name, Subject.of(side.name(), side, LoadSpec.http(Mix.PUTS, 64)));
+      var _ = measuring.warmUp(name, Subject.of(side.name(), side, LoadSpec.http(Mix.PUTS, 64)));
       long gateway = side.cluster().gateway().pid();
       JvmMemory before = JvmMemory.of(gateway);
       try (OpenWatches watches = new OpenWatches(noEvents(), loop -> pool.apply(loop, side))) {

@@ -37,7 +37,7 @@ final class Sockets {
       ChannelHandler handler,
       Consumer<Channel> made,
       Consumer<String> failed) {
-    ChannelFuture unused =
+    ChannelFuture _ =
         bootstrap
             .clone()
             .handler(

@@ -56,7 +56,7 @@ final class SseWatchers extends WatcherPool {
       String request =
           "GET /v1/watch?%s HTTP/1.1\r\nHost: %s\r\nAuthorization: %s\r\n\r\n"
               .formatted(queries.apply(watcher), url.getAuthority(), authorization);
-      var unused = context.writeAndFlush(Unpooled.copiedBuffer(request, StandardCharsets.US_ASCII));
+      var _ = context.writeAndFlush(Unpooled.copiedBuffer(request, StandardCharsets.US_ASCII));
     }
 
     @Override
@@ -90,7 +90,7 @@ final class SseWatchers extends WatcherPool {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       failed("a watch was broken off: " + cause);
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

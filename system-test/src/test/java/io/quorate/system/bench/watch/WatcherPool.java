@@ -71,7 +71,7 @@ abstract class WatcherPool implements AutoCloseable {
   public final void close() {
     closed = true;
     for (Channel channel : channels) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 }

@@ -111,7 +111,7 @@ final class CycleSearch {
     }
     return cycles.isEmpty()
         ? Optional.empty()
-        : Optional.of(Collections.min(cycles, Comparator.comparing(this::transactionsOf)));
+        : Optional.of(Collections.min(cycles, Comparator.comparingLong(this::transactionsOf)));
   }
 
   private long transactionsOf(List<Edge> cycle) {

@@ -42,7 +42,7 @@ final class RetryingClient implements AutoCloseable {
             .tokens(TokenStore.inMemory())
             .timeout(timeout)
             .build();
-    var unused =
+    var _ =
         client
             .withTimeout(SIGN_IN_TIMEOUT)
             .auth()
@@ -59,8 +59,8 @@ final class RetryingClient implements AutoCloseable {
       byte[] value = number.getBytes(StandardCharsets.UTF_8);
       String key = "retrying/" + number;
       try {
-        var unused = client.kv().put(key, value);
-        var unusedToo = client.kv().get(key);
+        var _ = client.kv().put(key, value);
+        var _ = client.kv().get(key);
       } catch (RuntimeException e) {
         failures.add(key + ": " + e);
       }

@@ -126,7 +126,7 @@ final class BrokenLinkIT {
     long cutAt = System.nanoTime();
     cluster.network().drop(links, 100);
 
-    var unused = load.awaitServed(cutAt);
+    var _ = load.awaitServed(cutAt);
     long revokedMs = revoke(user, token);
     for (String gateway : cluster.gatewayIds()) {
       awaitFindings(
@@ -174,7 +174,7 @@ final class BrokenLinkIT {
     admin.makeLeader("g1", g1);
     admin.makeLeader("g2", g2);
     awaitHealthy();
-    var unused = load.awaitServed(System.nanoTime());
+    var _ = load.awaitServed(System.nanoTime());
   }
 
   private List<String> terms() throws IOException {

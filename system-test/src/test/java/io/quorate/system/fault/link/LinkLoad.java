@@ -66,7 +66,7 @@ final class LinkLoad implements AutoCloseable {
   private QuorateClient signIn(QuorateClient.Builder builder, String password) {
     QuorateClient client = builder.build();
     clients.add(client);
-    var unused = client.auth().login("default", "admin", password);
+    var _ = client.auth().login("default", "admin", password);
     // A longer timeout would measure the client's own backoff.
     return client.withTimeout(Duration.ofSeconds(3));
   }

@@ -190,7 +190,7 @@ final class MemoryLoad {
   }
 
   private static void add(Map<String, LongAdder> sums, String name, long amount) {
-    sums.computeIfAbsent(name, ignored -> new LongAdder()).add(amount);
+    sums.computeIfAbsent(name, _ -> new LongAdder()).add(amount);
   }
 
   long count(String name) {

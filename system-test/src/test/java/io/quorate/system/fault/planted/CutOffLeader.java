@@ -33,7 +33,7 @@ final class CutOffLeader implements Scenario {
                 cluster.session().authorization(),
                 ledger.recorder())) {
       String key = ledger.keys("register").get(0);
-      Result unused = ledger.write(key);
+      var _ = ledger.write(key);
       // From now on, the connection is open and the node knows the token.
       Await.until(
           "the leader serves a read",

@@ -3,7 +3,6 @@ package io.quorate.system.fault.planted;
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
-import io.quorate.system.workload.history.Result;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -27,7 +26,7 @@ final class DeadFollowers implements Scenario {
       for (ServerProcess follower : followers) {
         follower.kill();
       }
-      Result unused = ledger.write(ledger.keys("alone").get(0));
+      var _ = ledger.write(ledger.keys("alone").get(0));
       leader.kill();
       planted.disarm();
       for (ServerProcess follower : followers) {

@@ -51,7 +51,7 @@ final class Ledger implements AutoCloseable {
   void write(String name, int count) {
     for (int i = 0; i < count; i++) {
       for (String key : keys(name + i)) {
-        Result unused = write(key);
+        var _ = write(key);
       }
     }
   }

@@ -55,7 +55,7 @@ final class PagedScans implements Scenario {
     } finally {
       isDone.set(true);
       for (Future<?> writer : writers) {
-        Object unused = writer.get();
+        var _ = writer.get();
       }
       threads.shutdown();
     }
@@ -83,7 +83,7 @@ final class PagedScans implements Scenario {
         new RecordedClient(client, cluster.url(), cluster.session(), recorder, TIMEOUT_MS)) {
       for (int i = 0; !isDone.get(); i++) {
         String key = run + "/{one}" + String.format(Locale.ROOT, "%02d", choice.nextInt(KEYS));
-        Operation unused = http.perform(key, new Action.Put(client + "-" + i));
+        var _ = http.perform(key, new Action.Put(client + "-" + i));
       }
     }
   }

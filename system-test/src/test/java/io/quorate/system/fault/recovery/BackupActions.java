@@ -77,7 +77,7 @@ final class BackupActions {
     JudgedGateway gateway = sequence.gateway();
     for (JsonNode job : gateway.insist("GET", "jobs", "").required("items")) {
       if (job.required("kind").asText().equals("backup.create") && !job.hasNonNull("ended_at")) {
-        var unused = gateway.awaitOk(job);
+        var _ = gateway.awaitOk(job);
       }
     }
   }

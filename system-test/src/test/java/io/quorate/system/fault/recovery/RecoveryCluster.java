@@ -200,7 +200,7 @@ final class RecoveryCluster implements AutoCloseable {
             long wanted =
                 committed.computeIfAbsent(
                     group.required("group_id").asText(),
-                    unused -> group.required("committed_index").asLong());
+                    _ -> group.required("committed_index").asLong());
             for (JsonNode member : group.required("members")) {
               boolean isCurrent =
                   member.required("state").asText().equals("up")

@@ -52,7 +52,7 @@ final class DisjointCounters implements AutoCloseable {
     ArrayNode steps = request.putArray("success");
     keysOf(number)
         .forEach(key -> steps.addObject().putObject("increment").put("key", key).put("by", 1));
-    var unused = client.transact(request);
+    var _ = client.transact(request);
     acknowledged.incrementAndGet(number);
     return true;
   }

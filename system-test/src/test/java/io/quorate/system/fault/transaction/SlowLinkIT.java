@@ -174,7 +174,7 @@ final class SlowLinkIT {
     }
     assertThat(restorable).as("restore points of the busy tenant").hasSizeGreaterThan(RESTORES);
     for (int i = 1; i <= RESTORES; i++) {
-      var unused = bank.restoreAt(backup, restorable.get(i * restorable.size() / RESTORES - 1));
+      var _ = bank.restoreAt(backup, restorable.get(i * restorable.size() / RESTORES - 1));
     }
     return restorable.size() + " of " + seconds;
   }
@@ -279,7 +279,7 @@ final class SlowLinkIT {
     try (KvApi kv = new KvApi(cluster.url("gw1"), session)) {
       while (!stop.get()) {
         if (kv.postJson("/v1/txn", increment.formatted(chainKey(0))).status() == 200) {
-          var unused = kv.postJson("/v1/txn", increment.formatted(chainKey(1)));
+          var _ = kv.postJson("/v1/txn", increment.formatted(chainKey(1)));
         }
       }
     }

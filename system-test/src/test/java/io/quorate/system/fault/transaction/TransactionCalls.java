@@ -40,8 +40,7 @@ public final class TransactionCalls {
       throws IOException {
     List<URI> urls = gateways.stream().map(cluster::url).toList();
     QuorateClient client = QuorateClient.builder(urls).timeout(Duration.ofMinutes(2)).build();
-    var unused =
-        client.auth().login(tenant, "admin", Files.readString(cluster.passwordFile()).strip());
+    var _ = client.auth().login(tenant, "admin", Files.readString(cluster.passwordFile()).strip());
     return client;
   }
 

@@ -20,24 +20,27 @@ final class BatchCodec {
   }
 
   private static void add(ObjectNode operation, String key, Action action) {
-    if (action instanceof Action.Read) {
-      operation.putObject("get").put("key", key);
-    } else if (action instanceof Action.Put put) {
-      operation.putObject("put").put("key", key).put("value", put.value());
-    } else if (action instanceof Action.PutEnding put && put.leaseId().isEmpty()) {
-      ObjectNode fields = operation.putObject("put").put("key", key).put("value", put.value());
-      fields.put("ttl", put.ttlMs() / 1_000);
-    } else if (action instanceof Action.PutIfAbsent put) {
-      operation.putObject("put").put("key", key).put("value", put.value()).put("if_absent", true);
-    } else if (action instanceof Action.PutIfMatch put) {
-      ObjectNode fields = operation.putObject("put").put("key", key).put("value", put.value());
-      fields.putArray("if_match").add(put.revision());
-    } else if (action instanceof Action.DeleteIfMatch delete) {
-      operation.putObject("delete").put("key", key).putArray("if_match").add(delete.revision());
-    } else if (action instanceof Action.Delete) {
-      operation.putObject("delete").put("key", key);
-    } else {
-      throw new IllegalArgumentException("not in batches here: " + action);
+    switch (action) {
+      case Action.Read _ -> operation.putObject("get").put("key", key);
+      case Action.Put put -> operation.putObject("put").put("key", key).put("value", put.value());
+      case Action.PutEnding put when put.leaseId().isEmpty() -> {
+        ObjectNode fields = operation.putObject("put").put("key", key).put("value", put.value());
+        fields.put("ttl", put.ttlMs() / 1_000);
+      }
+      case Action.PutIfAbsent put ->
+          operation
+              .putObject("put")
+              .put("key", key)
+              .put("value", put.value())
+              .put("if_absent", true);
+      case Action.PutIfMatch put -> {
+        ObjectNode fields = operation.putObject("put").put("key", key).put("value", put.value());
+        fields.putArray("if_match").add(put.revision());
+      }
+      case Action.DeleteIfMatch delete ->
+          operation.putObject("delete").put("key", key).putArray("if_match").add(delete.revision());
+      case Action.Delete _ -> operation.putObject("delete").put("key", key);
+      default -> throw new IllegalArgumentException("not in batches here: " + action);
     }
   }
 

@@ -89,7 +89,7 @@ public final class RecordedClient implements AutoCloseable {
           new Operation(id, request.key(), request.action(), called, returned, results.get(i)));
     }
     done.forEach(recorder::add);
-    return done;
+    return List.copyOf(done);
   }
 
   /** Signs in first if necessary, so that the recorded period of an operation stays short. */
@@ -133,7 +133,7 @@ public final class RecordedClient implements AutoCloseable {
       Response answer = send("GET", target, "");
       long returned = System.nanoTime();
       if (answer.status() != 200) {
-        Result unused = result(new Action.Read(), answer);
+        var _ = result(new Action.Read(), answer);
         return false;
       }
       JsonNode page = answer.json();
@@ -158,20 +158,17 @@ public final class RecordedClient implements AutoCloseable {
 
   private Response send(String key, Action action) throws IOException {
     String target = Targets.kv(key);
-    if (action instanceof Action.Read) {
-      return send("GET", target, "");
-    } else if (action instanceof Action.Delete) {
-      return send("DELETE", target, "");
-    } else if (action instanceof Action.DeleteIfMatch delete) {
-      return send("DELETE", target, "", "If-Match", "\"" + delete.revision() + "\"");
-    } else if (action instanceof Action.PutIfMatch put) {
-      return send("PUT", target, put.value(), "If-Match", "\"" + put.revision() + "\"");
-    } else if (action instanceof Action.PutIfAbsent put) {
-      return send("PUT", target, put.value(), "If-None-Match", "*");
-    } else if (action instanceof Action.PutEnding put) {
-      return send("PUT", target + query(put), put.value());
-    }
-    return send("PUT", target, ((Action.Put) action).value());
+    return switch (action) {
+      case Action.Read _ -> send("GET", target, "");
+      case Action.Delete _ -> send("DELETE", target, "");
+      case Action.DeleteIfMatch delete ->
+          send("DELETE", target, "", "If-Match", "\"" + delete.revision() + "\"");
+      case Action.PutIfMatch put ->
+          send("PUT", target, put.value(), "If-Match", "\"" + put.revision() + "\"");
+      case Action.PutIfAbsent put -> send("PUT", target, put.value(), "If-None-Match", "*");
+      case Action.PutEnding put -> send("PUT", target + query(put), put.value());
+      default -> send("PUT", target, ((Action.Put) action).value());
+    };
   }
 
   private Response send(String method, String target, String body, String... headers)

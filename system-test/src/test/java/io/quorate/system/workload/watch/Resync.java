@@ -38,8 +38,8 @@ record Resync(Map<String, Long> revisions, Map<String, Put> rows) {
         }
         JsonNode page = answer.json();
         page.required("revisions")
-            .fields()
-            .forEachRemaining(group -> revisions.put(group.getKey(), group.getValue().asLong()));
+            .properties()
+            .forEach(group -> revisions.put(group.getKey(), group.getValue().asLong()));
         for (JsonNode item : page.required("items")) {
           String key = item.required("key").textValue();
           if (scope.covers(key)) {

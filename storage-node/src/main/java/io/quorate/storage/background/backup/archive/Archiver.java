@@ -161,7 +161,7 @@ public final class Archiver {
     }
     long nowMs = wallClockMs.getAsLong();
     LedGroup current =
-        led.computeIfAbsent(groupId, unused -> new LedGroup(group, view.getCluster(), nowMs));
+        led.computeIfAbsent(groupId, _ -> new LedGroup(group, view.getCluster(), nowMs));
     if (current.lagMs() > intervalMs() + LONGEST_LAG_MS
         || current.backlog() > LONGEST_LAG_REVISIONS) {
       group.historyHolds().release(Holder.ARCHIVE);

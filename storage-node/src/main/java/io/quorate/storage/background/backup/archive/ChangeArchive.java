@@ -221,7 +221,7 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
         }
         after = page.upTo();
       }
-      var unused = out.finish();
+      var _ = out.finish();
     }
   }
 

@@ -69,7 +69,7 @@ record BackupCleanup(
       if (!expired.isEmpty()) {
         // A rotation may leave only the new backup, so that one must pass the full test.
         String newest = job.getBackup().getBackupId();
-        var unused =
+        var _ =
             job.getBackup().getKeepOwn() > 0
                 ? new BackupCheck(store, throttle, cancelled).run(newest)
                 : store.verify(newest, throttle, cancelled);

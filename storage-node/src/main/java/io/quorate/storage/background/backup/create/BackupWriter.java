@@ -140,7 +140,7 @@ public record BackupWriter(
           copied.increment();
         }
       }
-      var unused = out.finish();
+      var _ = out.finish();
       return BackupPart.newBuilder()
           .setFile(name)
           .setGroupId(groupId)

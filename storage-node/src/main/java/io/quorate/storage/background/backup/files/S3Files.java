@@ -117,7 +117,7 @@ public final class S3Files implements BackupFiles {
   @Override
   public void delete(String directory, String name) throws IOException {
     String key = prefix + directory + "/" + name;
-    var unused = connection.call(key, s3 -> s3.deleteObject(d -> d.bucket(bucket).key(key)));
+    var _ = connection.call(key, s3 -> s3.deleteObject(d -> d.bucket(bucket).key(key)));
   }
 
   @Override
@@ -145,8 +145,8 @@ public final class S3Files implements BackupFiles {
                       .uploads()
                       .iterator());
       // The iterator fetches further pages, so its failures need the same translation.
-      while (connection.call(home, unused -> uploads.hasNext())) {
-        MultipartUpload upload = connection.call(home, unused -> uploads.next());
+      while (connection.call(home, _ -> uploads.hasNext())) {
+        MultipartUpload upload = connection.call(home, _ -> uploads.next());
         S3Upload.abort(connection, upload.key(), upload.uploadId());
       }
     } catch (IOException e) {

@@ -89,12 +89,12 @@ final class S3Upload extends NewFile {
     if (id == null) {
       String md5 = Md5Utils.md5AsBase64(buffered());
       var request = PutObjectRequest.builder().bucket(bucket).key(key).contentMD5(md5).build();
-      var unused = connection.call(key, s3 -> s3.putObject(request, body()));
+      var _ = connection.call(key, s3 -> s3.putObject(request, body()));
       return;
     }
     sendPart();
     try {
-      var unused =
+      var _ =
           connection.call(
               key,
               s3 ->
@@ -135,7 +135,7 @@ final class S3Upload extends NewFile {
   static void abort(S3Connection connection, String key, String uploadId) throws IOException {
     String bucket = connection.bucket();
     try {
-      var unused =
+      var _ =
           connection.call(
               key,
               s3 -> s3.abortMultipartUpload(a -> a.bucket(bucket).key(key).uploadId(uploadId)));

@@ -68,7 +68,7 @@ public record PointInTime(
   /** Fails as {@link #find} does for a time that the archive lacks, but verifies no changes. */
   public void requireState(long ms, int tenantId) {
     store.run(() -> {
-      var unused = cutFor(new ArchivedCuts(store, backup, tenantId), ms);
+      var _ = cutFor(new ArchivedCuts(store, backup, tenantId), ms);
     });
   }
 
@@ -79,7 +79,7 @@ public record PointInTime(
       Optional<ArchivedCuts.CutSpan> last =
           cuts.newest(branch(cuts), cut -> ArchivedCuts.isWhole(cut) && cut.getAtMs() <= ms);
       if (last.isPresent()) {
-        var unused = isReached(last.get().cut(), cuts, new ArchiveReplay(store, backup));
+        var _ = isReached(last.get().cut(), cuts, new ArchiveReplay(store, backup));
       }
     });
   }
@@ -163,7 +163,7 @@ public record PointInTime(
     Optional<ArchivedCuts.CutSpan> span =
         cuts.last(cuts.leadingTo(ownHistory), ms).filter(own -> ms - own.untilMs() <= PRECISION_MS);
     if (span.isEmpty()) {
-      var unused = cuts.chain().searchEarlier();
+      var _ = cuts.chain().searchEarlier();
       span = cuts.last(cuts.chain().segments(), ms);
       if (span.isPresent()) {
         cuts.requireNoRival(span.get());
@@ -198,7 +198,7 @@ public record PointInTime(
     }
     List<Segment> own = cuts.leadingTo(ownHistory);
     if (own.isEmpty()) {
-      var unused = cuts.chain().searchEarlier();
+      var _ = cuts.chain().searchEarlier();
     }
     List<Segment> segments = own.isEmpty() ? cuts.chain().newestBranch() : own;
     Optional<ArchivedCuts.CutSpan> newest = newestArchived(cuts, segments, cut -> true);

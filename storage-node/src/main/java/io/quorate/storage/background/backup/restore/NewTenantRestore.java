@@ -205,10 +205,10 @@ final class NewTenantRestore {
 
   private void add(Destination place, byte[] key, Version version, Condition condition) {
     boolean isGone = reader.isGone(version);
-    if (isGone && condition == Condition.ABSENT) {
+    if (isGone && condition instanceof Condition.Absent) {
       return;
     }
-    if (condition == Condition.ABSENT && version.expiresAtMs() == 0) {
+    if (condition instanceof Condition.Absent && version.expiresAtMs() == 0) {
       writtenKeys++;
       writtenHashes += hash(key, version.value());
     }

@@ -53,7 +53,7 @@ public record JobPause(Group group, int tenantId, long jobId) {
   }
 
   TenantPause apply(Command.Pause step) {
-    var unused = group.propose(step).toCompletableFuture().join();
+    var _ = group.propose(step).toCompletableFuture().join();
     return group.machine().ownership().pause(tenantId);
   }
 }

@@ -65,7 +65,7 @@ public final class PauseRollback {
             pause.jobId());
       }
     }
-    var unused = job.apply(new Command.Pause(Step.END_ROLLBACK, job.tenantId(), job.jobId()));
+    var _ = job.apply(new Command.Pause(Step.END_ROLLBACK, job.tenantId(), job.jobId()));
     LOG.info("pause rolled back group={} job={}", group.groupId(), pause.jobId());
   }
 

@@ -79,7 +79,7 @@ record BackupDirectory(BackupFiles files, String backupId, Authenticator authent
       write(SUMS, lines.toString().getBytes(StandardCharsets.UTF_8));
       write(MANIFEST, json);
     }
-    var unused = read();
+    var _ = read();
     return true;
   }
 
@@ -136,7 +136,7 @@ record BackupDirectory(BackupFiles files, String backupId, Authenticator authent
   /** Whether there is a manifest that matches its checksum. */
   private boolean isComplete() throws IOException {
     try {
-      var unused = read();
+      var _ = read();
       return true;
     } catch (QuorateException e) {
       if (e.code() == ErrorCode.BACKUP_NOT_FOUND || e.code() == ErrorCode.BACKUP_DAMAGED) {

@@ -681,7 +681,7 @@ public final class BackupStore implements StoredBackups {
 
   /** {@link #access} for work without a result. */
   public void run(UncheckedIo.Action action) {
-    var unused =
+    var _ =
         access(() -> {
           action.run();
           return true;

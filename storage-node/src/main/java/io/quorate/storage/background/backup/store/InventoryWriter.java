@@ -66,7 +66,7 @@ public final class InventoryWriter {
   }
 
   private Inventory unlisted() throws IOException {
-    var unused = authenticator.inventory().load(store.files(), authenticator.keys());
+    var _ = authenticator.inventory().load(store.files(), authenticator.keys());
     boolean isOpen = authenticator.isOpen();
     StoreTrust trust = authenticator.trust();
     Set<String> digests = new TreeSet<>();

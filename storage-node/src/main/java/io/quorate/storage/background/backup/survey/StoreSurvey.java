@@ -179,8 +179,7 @@ public final class StoreSurvey {
       if (!BackupStore.isUnreadable(e)) {
         throw e;
       }
-      var unused =
-          new ArchiveCheck(store.pinned(), cluster.clusterId(), throttle, stopping).run(fromMs);
+      var _ = new ArchiveCheck(store.pinned(), cluster.clusterId(), throttle, stopping).run(fromMs);
       return surveyOnce(cluster, known, fromMs, question);
     }
   }

@@ -91,7 +91,7 @@ final class ManifestRules {
       return false;
     }
     try {
-      var unused = VersionRuleRecords.checked(VersionRuleRecords.records(rules));
+      var _ = VersionRuleRecords.checked(VersionRuleRecords.records(rules));
     } catch (QuorateException beyondLimits) {
       return false;
     }

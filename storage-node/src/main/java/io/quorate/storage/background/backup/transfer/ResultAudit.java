@@ -26,7 +26,7 @@ public record ResultAudit(Function<List<AuditEvent>, Future<?>> log)
   public void accept(AuditEvent event) {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
       try {
-        var unused = log.apply(List.of(event)).toCompletionStage().toCompletableFuture().join();
+        var _ = log.apply(List.of(event)).toCompletionStage().toCompletableFuture().join();
         return;
       } catch (CompletionException e) {
         LOG.debug("audit line not written attempt={} error={}", attempt, e.getMessage());

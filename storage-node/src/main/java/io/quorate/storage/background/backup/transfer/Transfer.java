@@ -103,14 +103,14 @@ final class Transfer {
             "invalid piece: the upload continues at %s, and ends at %s"
                 .formatted(pipe.offered(), size));
       }
-      var unused = pipe.offer(call.getOffset(), call.getContent(), wait);
+      var _ = pipe.offer(call.getOffset(), call.getContent(), wait);
     } else if (pipe.offered() == size || pipe.isClosed()) {
       awaitEnd(wait);
     }
   }
 
   private void awaitEnd(Duration wait) {
-    var unused =
+    var _ =
         outcome
             .thenApply(ended -> true)
             .completeOnTimeout(false, wait.toNanos(), TimeUnit.NANOSECONDS)

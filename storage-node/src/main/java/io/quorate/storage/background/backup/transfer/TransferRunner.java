@@ -72,7 +72,7 @@ public final class TransferRunner {
 
   /** Starts a transfer. Does not block. */
   public TransferReply begin(BeginTransferRequest request) {
-    var unused = store.files(); // Without a store, the gateway tries another node.
+    var _ = store.files(); // Without a store, the gateway tries another node.
     Transfer transfer = new Transfer(request, idleTimeout);
     slots.add(transfer);
     threads.newThread(() -> run(transfer)).start();

@@ -28,7 +28,7 @@ record Identity(String tenant, int expectedId, CatalogTransaction catalog) {
   static void change(TenantRecord tenant, CatalogTransaction catalog, Consumer<Identity> change) {
     TenantRecord open = catalog.update(tenant, tenant.toBuilder().clearRemoveAtMs().build());
     change.accept(new Identity(tenant, catalog));
-    var unused = catalog.update(open, tenant);
+    var _ = catalog.update(open, tenant);
   }
 
   /** Names the change in its audit line. Call before anything can reject the change. */

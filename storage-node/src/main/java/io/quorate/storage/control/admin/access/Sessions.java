@@ -154,7 +154,7 @@ public final class Sessions {
       return 1;
     }
     if (!ExternalAccess.isUser(username)) {
-      var unused = identity.user(username);
+      var _ = identity.user(username);
     } else if (of(identity, username).isEmpty()) {
       throw notFound("that user has no session; `quorate session list` shows the names");
     }

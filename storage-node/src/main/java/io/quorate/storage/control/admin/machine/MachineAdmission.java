@@ -47,7 +47,7 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
     checkName();
     switch (request.getAction()) {
       case CHECK -> {
-        var unused = admit();
+        var _ = admit();
         result.setKeyRemoved(keys().isRemoved(claimed().getPublicKey()));
         audit(AuditLog.NO_LINE);
       }
@@ -80,7 +80,7 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
       case EXPORT -> {
         MachineRecord machine = authenticate("recovery_file.create");
         requireNode(machine);
-        var unused = withRecoveryFile(machine);
+        var _ = withRecoveryFile(machine);
       }
       case CONFIRM_EXPORT -> {
         requireNode(authenticate(AuditLog.NO_LINE));

@@ -93,7 +93,7 @@ final class CronText {
     String[] alone = {"*", "*", "*", "*", "*"};
     alone[index] = String.join(",", items);
     try {
-      var unused = PARSER.parse(String.join(" ", alone));
+      var _ = PARSER.parse(String.join(" ", alone));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw invalidField(text, field);
     }

@@ -129,7 +129,7 @@ public final class TenantLifecycle {
     }
     catalog.detail("groups", String.join(",", groups));
     // Placement reads the reservations from a directory that is current for one epoch.
-    var unused = CatalogNumbers.nextEpoch(catalog);
+    var _ = CatalogNumbers.nextEpoch(catalog);
     return catalog.update(
         tenant, tenant.toBuilder().clearAllowedGroups().addAllAllowedGroups(groups).build());
   }

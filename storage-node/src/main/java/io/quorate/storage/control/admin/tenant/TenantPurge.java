@@ -86,7 +86,7 @@ public final class TenantPurge {
     CatalogNumbers.noteTenantId(tenantId, catalog);
     List<ShardRangeRecord> routes =
         catalog.list(CatalogKeys.routes(tenantId), tenant.getShards(), ShardRangeRecord.parser());
-    var unusedEpoch = CatalogNumbers.nextEpoch(catalog);
+    var _ = CatalogNumbers.nextEpoch(catalog);
     for (ShardRangeRecord route : routes) {
       catalog.delete(CatalogKeys.route(tenantId, route.getFirstShard()));
     }

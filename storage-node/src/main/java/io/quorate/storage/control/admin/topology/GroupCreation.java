@@ -42,7 +42,7 @@ public final class GroupCreation {
             .addAllReplicas(request.getVotersList())
             .build();
     catalog.put(group);
-    var unused = CatalogNumbers.nextEpoch(catalog);
+    var _ = CatalogNumbers.nextEpoch(catalog);
     return group;
   }
 }

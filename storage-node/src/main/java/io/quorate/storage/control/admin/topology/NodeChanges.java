@@ -144,7 +144,7 @@ public final class NodeChanges {
       throw invalid("invalid node id or incarnation");
     }
     try {
-      HostPort unused = HostPort.parse(node.getAddress());
+      var _ = HostPort.parse(node.getAddress());
     } catch (ConfigException e) {
       throw invalid("invalid node address: " + e.getMessage());
     }

@@ -310,7 +310,7 @@ public final class CatalogTransaction {
 
   private void guard(String name) {
     if (!guards.containsKey(name)) {
-      var unused = getBytes(name);
+      var _ = getBytes(name);
     }
   }
 

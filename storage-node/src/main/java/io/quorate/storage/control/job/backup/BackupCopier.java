@@ -113,7 +113,7 @@ public record BackupCopier(
         ShardScopes.shards(
             routes.stream().filter(route -> route.getGroupId().equals(group.groupId())).toList()));
     for (ShardRangeRecord range : ShardScopes.ranges(routes.get(0), spare)) {
-      var unused =
+      var _ =
           group
               .propose(
                   new AssignShards(

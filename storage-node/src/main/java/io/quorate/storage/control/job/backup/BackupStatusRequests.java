@@ -84,7 +84,7 @@ public final class BackupStatusRequests implements Service {
 
   private CompletionStage<SurveyBackupsReply> serve(SurveyBackupsRequest request) {
     CatalogView view = feed.require();
-    var unused = new Leaders(view, groups).led(CatalogKeys.GROUP);
+    var _ = new Leaders(view, groups).led(CatalogKeys.GROUP);
     FormatLevel.OPERATIONS.require(view, "the status of backups");
     if (!request.getOwnBackups()) {
       return submit(request, view, request.getBackupsOnly() ? ofRestores : ofStaff);
@@ -102,7 +102,7 @@ public final class BackupStatusRequests implements Service {
 
   private void release(Integer tenantId) {
     synchronized (pending) {
-      pending.remove(tenantId);
+      pending.remove(/* element */ tenantId);
     }
   }
 

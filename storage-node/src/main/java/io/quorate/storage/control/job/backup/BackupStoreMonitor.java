@@ -133,7 +133,7 @@ public final class BackupStoreMonitor implements Executor {
             CatalogChange.newBuilder()
                 .setAdoptBackupStore(AdoptBackupStoreRequest.getDefaultInstance()));
     isAdopting = true;
-    var unused =
+    var _ =
         adopted.whenComplete((changed, error) -> {
           // Other failures are those of an election, after which the next leader adopts.
           adoptionFailure =

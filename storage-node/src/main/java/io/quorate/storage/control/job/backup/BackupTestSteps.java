@@ -95,7 +95,7 @@ public final class BackupTestSteps extends StepRunner<BackupStep, BackupTestStep
     /** Health has the result before the job ends. */
     private void test(String backupId, BackupCheck check) {
       try {
-        var unused = check.run(backupId);
+        var _ = check.run(backupId);
       } finally {
         surveys.noticeTest(backupId);
       }
@@ -128,7 +128,7 @@ public final class BackupTestSteps extends StepRunner<BackupStep, BackupTestStep
 
     private Optional<String> failureOf(String backupId, BackupCheck check) {
       try {
-        var unused = check.run(backupId);
+        var _ = check.run(backupId);
         return Optional.empty();
       } catch (QuorateException e) {
         if (BackupStore.isOfStore(e)) {

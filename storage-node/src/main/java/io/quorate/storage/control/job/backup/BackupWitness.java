@@ -36,7 +36,7 @@ public record BackupWitness(String nodeId, PeerCalls peers) implements BackupCom
     ErrorCode code = ErrorCode.BACKUP_STORE_MISMATCH;
     for (String other : others.subList(0, Math.min(MAX_NODES, others.size()))) {
       try {
-        var unused =
+        var _ =
             peers
                 .call(other, Methods.NODE_FIND_BACKUP_FILES, files, TIMEOUT_MS)
                 .toCompletableFuture()

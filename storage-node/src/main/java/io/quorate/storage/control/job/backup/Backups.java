@@ -228,8 +228,7 @@ final class Backups {
     } else {
       tenant = catalog.tenant(Principal.SYSTEM_TENANT);
       requireNew(catalog);
-      var unused =
-          RestoredPlacement.keptReservations(request.getReservedGroupsList(), job, catalog);
+      var _ = RestoredPlacement.keptReservations(request.getReservedGroupsList(), job, catalog);
     }
     catalog.describe("backup.restore", "tenant/" + tenant.getName());
     if (request.getByOwner() || request.getTrial()) {

@@ -134,7 +134,7 @@ final class GroupRestores {
           repaired = VersionLosses.withAll(repaired, catalog.nowMs());
         }
       }
-      var unused = catalog.update(damaged, repaired);
+      var _ = catalog.update(damaged, repaired);
     }
   }
 }

@@ -94,7 +94,7 @@ public final class InventoryKeeper {
       } else {
         writer.take();
         var taken = BackupInventoryChange.newBuilder().setStoreId(storeId);
-        var unused =
+        var _ =
             changes
                 .change(meta, CatalogChange.newBuilder().setBackupInventory(taken))
                 .toCompletableFuture()

@@ -297,7 +297,7 @@ public record RestoreStart(
         throw unreadable;
       }
       long fromMs = BackupTimes.stateMs(backup) - ChangeArchive.CLOCK_SLACK_MS;
-      var unused = new ArchiveCheck(store, backup.clusterId(), throttle, cancelled).run(fromMs);
+      var _ = new ArchiveCheck(store, backup.clusterId(), throttle, cancelled).run(fromMs);
       try {
         return target(work, backup, view, cancelled);
       } catch (QuorateException gap) {
@@ -342,7 +342,7 @@ public record RestoreStart(
   private void write(Group meta, JobRecord job, RestoreCatalogRequest.Builder batch) {
     CatalogChange.Builder change =
         CatalogChange.newBuilder().setRestoreCatalog(batch.setJobId(job.getJobId()));
-    var unused = catalog.change(meta, change).toCompletableFuture().join();
+    var _ = catalog.change(meta, change).toCompletableFuture().join();
     batch.clear();
   }
 }

@@ -156,7 +156,7 @@ public final class ScheduledBackups {
   }
 
   static void note(String name, String group, boolean failed, CatalogTransaction catalog) {
-    var unused =
+    var _ =
         BackupSchedules.update(
             name, group, schedule -> schedule.toBuilder().setFailed(failed).build(), catalog);
   }
@@ -182,7 +182,7 @@ public final class ScheduledBackups {
         catalog.attempt(
             ended.getActor(),
             () -> {
-              var unused =
+              var _ =
                   FormatLevels.isActive(FormatLevel.OPERATIONS, catalog)
                       ? BackupTestJobs.start(test(ended), catalog)
                       : Backups.restore(trialRestore(ended), catalog, limits);

@@ -136,7 +136,7 @@ public final class SurveyCache {
 
   private static void logFailure(Supplier<BackupStatus> surveying) {
     try {
-      var unused = surveying.get();
+      var _ = surveying.get();
     } catch (RuntimeException e) {
       LOG.debug("backup store not surveyed; health has the reason", e);
     }

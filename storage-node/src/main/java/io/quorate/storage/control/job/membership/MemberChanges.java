@@ -150,7 +150,7 @@ public final class MemberChanges implements JobKind {
       }
       rest.addAllChanging(changing).addAllSteps(steps);
       beginSteps(rest, catalog);
-      var unused = Jobs.save(rest, catalog);
+      var _ = Jobs.save(rest, catalog);
     }
   }
 
@@ -343,7 +343,7 @@ public final class MemberChanges implements JobKind {
             ? changed(group, event.getTerm())
             : RejectedRecovery.undo(group, event.getRejection(), job));
     // Nodes only delete a removed replica if the catalog's epoch is newer than the replica's.
-    var unused = CatalogNumbers.nextEpoch(catalog);
+    var _ = CatalogNumbers.nextEpoch(catalog);
     List<String> others = Memberships.without(job.getChangingList(), event.getGroupId());
     job.clearChanging().addAllChanging(others);
     beginSteps(job, catalog);

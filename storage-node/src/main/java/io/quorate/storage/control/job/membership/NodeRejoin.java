@@ -60,6 +60,6 @@ final class NodeRejoin {
             .clearLost()
             .clearOutages()
             .build());
-    var unused = CatalogNumbers.nextEpoch(catalog);
+    var _ = CatalogNumbers.nextEpoch(catalog);
   }
 }

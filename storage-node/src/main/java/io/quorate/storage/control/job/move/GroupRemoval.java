@@ -238,6 +238,6 @@ final class GroupRemoval {
     catalog.put(
         CatalogKeys.LAST_MOVE,
         MoveCodec.encode(new ArchivedEvent.GroupRemoved(groupId, archiveEnd), catalog.nowMs()));
-    var unused = CatalogNumbers.nextEpoch(catalog);
+    var _ = CatalogNumbers.nextEpoch(catalog);
   }
 }

@@ -132,7 +132,7 @@ public final class MoveJobs implements JobKind {
 
   private static void end(JobRecord.Builder job, CatalogTransaction catalog) {
     job.getMoveBuilder().clearCurrent().clearDecision().clearEmptiedAtMs();
-    var unused = Jobs.save(job, catalog);
+    var _ = Jobs.save(job, catalog);
   }
 
   /** Ends all moves of a catalog that has gone back, since it may have lost their decisions. */

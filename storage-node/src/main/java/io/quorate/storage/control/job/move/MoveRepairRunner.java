@@ -127,7 +127,7 @@ final class MoveRepairRunner {
         repair.run(
             change -> correct(meta, change),
             command -> {
-              var unused = calls.call(command, CALL_MS).toCompletableFuture().join();
+              var _ = calls.call(command, CALL_MS).toCompletableFuture().join();
             });
     removalAllowedAt = isIdle && repair.allowsRemoval() ? view : null;
     return isIdle && repair.isConclusive();
@@ -146,7 +146,7 @@ final class MoveRepairRunner {
           claim.getGroupId(),
           MoveWorks.lastHandover(claim).getLost());
     }
-    var unused = catalog.change(meta, change).toCompletableFuture().join();
+    var _ = catalog.change(meta, change).toCompletableFuture().join();
   }
 
   private Map<String, ShardInventory> inventories(CatalogView view) {

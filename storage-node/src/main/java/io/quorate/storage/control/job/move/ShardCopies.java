@@ -101,7 +101,9 @@ record ShardCopies(
   /** The newest verified copy, or else the newest incomplete one. */
   Optional<OrphanedMove> bestCopy() {
     return staged.stream()
-        .max(Comparator.comparing(OrphanedMove::hasWholeCopy).thenComparing(OrphanedMove::moveId));
+        .max(
+            Comparator.comparing(OrphanedMove::hasWholeCopy)
+                .thenComparingLong(OrphanedMove::moveId));
   }
 
   /** Whether a group has released the shards in a move that the catalog has lost. */

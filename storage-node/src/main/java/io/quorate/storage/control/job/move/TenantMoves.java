@@ -213,7 +213,7 @@ final class TenantMoves {
       if (work.hasCurrent() && work.getCurrent().getTenantId() == tenantId && !work.hasDecision()) {
         JobRecord.Builder job = running.toBuilder();
         abort("a recovery has changed the tenant's groups", job, catalog);
-        var unused = Jobs.save(job, catalog);
+        var _ = Jobs.save(job, catalog);
       }
     }
   }

@@ -174,7 +174,7 @@ public final class Reverts implements JobKind {
                 .setHandover(handover)
                 .addAllOwners(owners)
                 .addAllGroups(owners);
-        var unused = Jobs.save(running.toBuilder().setRevert(work), catalog);
+        var _ = Jobs.save(running.toBuilder().setRevert(work), catalog);
       }
     }
   }

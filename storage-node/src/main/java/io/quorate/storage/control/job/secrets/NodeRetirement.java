@@ -92,7 +92,7 @@ final class NodeRetirement {
         catalog.attempt(
             job.getActor(),
             () -> {
-              var unused = new MemberChanges().begin(change, catalog);
+              var _ = new MemberChanges().begin(change, catalog);
             });
     if (rejected.isPresent()) {
       throw rejected.get();
@@ -111,7 +111,7 @@ final class NodeRetirement {
         .attempt(
             job.getActor(),
             () -> {
-              var unused = new MachineRemoval(catalog).removeNode(node);
+              var _ = new MachineRemoval(catalog).removeNode(node);
             })
         .map(QuorateException::detail);
   }

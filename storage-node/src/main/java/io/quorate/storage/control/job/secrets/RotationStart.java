@@ -107,7 +107,7 @@ final class RotationStart {
   /** A machine that was removed earlier can still be expelled, because it has the secrets. */
   private static void expel(List<String> names, List<String> down, CatalogTransaction catalog) {
     MachineKeys keys = new MachineKeys(catalog);
-    var unused =
+    var _ =
         new MachineRemoval(catalog)
             .remove(names.stream().filter(name -> !keys.isCutOff(name)).toList(), down);
   }
@@ -138,7 +138,7 @@ final class RotationStart {
     return catalog
         .get(CatalogKeys.runningJob(before.getJobId()), JobRecord.parser())
         .map(running -> {
-          var unused =
+          var _ =
               Jobs.save(
                   running.toBuilder()
                       .clearSecrets()

@@ -94,7 +94,7 @@ public final class SecretsRotations implements JobKind {
 
   /** The schedule waits for other backups and for an unavailable store, so this job need not. */
   private static void backUpSoon(CatalogTransaction catalog) {
-    var unused =
+    var _ =
         BackupSchedules.update(
             Principal.SYSTEM_TENANT,
             "",

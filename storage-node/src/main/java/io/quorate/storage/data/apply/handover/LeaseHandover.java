@@ -83,7 +83,7 @@ public record LeaseHandover(MvccStore store, KeyWriter writer, LeaseTable leases
 
   /** The leases after an aborted move. */
   public SortedMap<Long, LeaseRow> unchanged(int tenantId, long revision) {
-    var unused = takeStaged(tenantId, revision);
+    var _ = takeStaged(tenantId, revision);
     return leases.of(tenantId);
   }
 

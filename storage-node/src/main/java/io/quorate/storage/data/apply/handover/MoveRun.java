@@ -281,8 +281,7 @@ public final class MoveRun {
         state.isPaused() ? stampMs - state.stampMs() : 0,
         stampMs,
         revision);
-    var unusedCount =
-        writer.expirations().unpark(state.tenantId(), Limits.MAX_DELETE_STEP, revision);
+    var _ = writer.expirations().unpark(state.tenantId(), Limits.MAX_DELETE_STEP, revision);
   }
 
   private SortedMap<Long, LeaseRow> abort(MoveState state) {

@@ -38,7 +38,7 @@ final class SavedRows {
             sum.subtract(key, before);
           }
           sum.add(key, versions.get(0));
-          var unused = sink.accept(key, versions);
+          var _ = sink.accept(key, versions);
         });
     if (from.checksum() + sum.checksum() != to.checksum()) {
       throw new IncompleteChangesException(from, to);

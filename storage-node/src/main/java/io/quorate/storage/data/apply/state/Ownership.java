@@ -270,6 +270,7 @@ public final class Ownership {
     return replace(assign.tenantId(), after);
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a sentinel.
   public Removal removal(int tenantId) {
     long[] shards = epochs.get(tenantId);
     if (shards == REMOVING) {

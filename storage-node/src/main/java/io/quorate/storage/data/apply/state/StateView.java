@@ -86,6 +86,7 @@ public record StateView(
   }
 
   /** The version that a change has written, with its value; null for a deletion. */
+  @SuppressWarnings("ReferenceEquality") // The constant is a sentinel.
   public @Nullable Version written(MvccStore.Change change) {
     Version next = change.next();
     return next != null && next.value() == MvccStore.Change.LEFT_OUT

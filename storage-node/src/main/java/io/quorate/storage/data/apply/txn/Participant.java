@@ -128,7 +128,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
   /** Makes the keys whose expiry met a lock due again. */
   void resumeExpiry() {
     if (!ownership.move(tenantId).isPaused()) {
-      var unusedCount =
+      var _ =
           applier.writer().expirations().unpark(tenantId, Integer.MAX_VALUE, applier.revision());
     }
   }

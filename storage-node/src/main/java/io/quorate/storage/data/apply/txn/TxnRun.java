@@ -211,7 +211,7 @@ final class TxnRun {
     if (range.isLarge()) {
       budget.visits(found, overlay.changedKeys());
       for (byte[] storeKey : found) {
-        var unused = overlay.before(storeKey);
+        var _ = overlay.before(storeKey);
         overlay.requireFewLoadedBytes();
       }
     } else {

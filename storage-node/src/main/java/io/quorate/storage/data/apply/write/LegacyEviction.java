@@ -29,7 +29,7 @@ record LegacyEviction(RequestRows rows, int capacityBytes) {
       if (queue == null || queue.oldest.steadyMs() + Limits.DEDUPLICATION_RETENTION_MS > steadyMs) {
         return;
       }
-      var unusedBytes = rows.removeOldest(queue, revision);
+      var _ = rows.removeOldest(queue, revision);
     }
   }
 
@@ -40,7 +40,7 @@ record LegacyEviction(RequestRows rows, int capacityBytes) {
       if (largest.oldest.key().index() == index) {
         return;
       }
-      var unusedBytes = rows.removeOldest(largest, revision);
+      var _ = rows.removeOldest(largest, revision);
     }
   }
 }

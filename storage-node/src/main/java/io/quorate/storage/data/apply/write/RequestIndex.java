@@ -108,7 +108,7 @@ final class RequestIndex {
       segment.addCandidates(hash, candidates);
     }
     candidates.sort(OLDEST_FIRST);
-    return candidates;
+    return List.copyOf(candidates);
   }
 
   /**

@@ -23,7 +23,7 @@ public record TenantRemoval(
    */
   public Ownership step(int tenantId, int limit, Ownership ownership, long revision) {
     if (ownership.removal(tenantId) == Ownership.Removal.NONE) {
-      var unusedCount = deleteAll(StoreKeys.removalKey(tenantId), Shards.MAX_SHARDS, revision);
+      var _ = deleteAll(StoreKeys.removalKey(tenantId), Shards.MAX_SHARDS, revision);
     }
     // Keys first: deleting them also deletes their index rows, which leaves the leases empty.
     int left = deleteKeys(StoreKeys.of(tenantId), limit, revision);

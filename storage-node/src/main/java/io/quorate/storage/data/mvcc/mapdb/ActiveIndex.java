@@ -231,7 +231,7 @@ final class ActiveIndex implements HistoryIndex {
   public void verify(IntConsumer progress) {
     for (int i = 0, visible = count; i < visible; i++) {
       HistoryRecord record = at(i);
-      var unused = record.value();
+      var _ = record.value();
       progress.accept(record.bytes());
     }
   }

@@ -58,7 +58,7 @@ final class ChangeRecords {
       } else {
         records.add(record);
       }
-      var unused = cursor.next();
+      var _ = cursor.next();
       record = cursor.peek();
     }
     records.sort(HistoryRecord.KEY_ORDER);

@@ -144,6 +144,7 @@ final class ChangedRows {
     return found;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a sentinel.
   private @Nullable Version lookUp(byte[] key) {
     @Nullable Version current = readAhead(key);
     boolean isUsable =

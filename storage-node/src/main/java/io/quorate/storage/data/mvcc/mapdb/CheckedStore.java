@@ -91,7 +91,7 @@ final class CheckedStore implements StoreBinary {
   <R> @Nullable R getUnchecked(long recid, Serializer<R> serializer) {
     AtomicReference<@Nullable R> result = new AtomicReference<>();
     try {
-      var unused =
+      var _ =
           records.read(
               recid,
               (input, size) -> {

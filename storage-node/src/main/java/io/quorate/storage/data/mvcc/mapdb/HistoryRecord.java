@@ -137,7 +137,7 @@ final class HistoryRecord {
   Stamp deletion() {
     ByteReader in = new ByteReader(head, keyEnd, head.length - keyEnd);
     if (!isCreation()) {
-      var unused = VersionCodec.decode(in, true);
+      var _ = VersionCodec.decode(in, true);
     }
     return in.remaining() == 0 ? Stamp.NONE : Stamp.read(in);
   }

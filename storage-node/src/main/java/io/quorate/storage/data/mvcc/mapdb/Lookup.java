@@ -92,7 +92,7 @@ final class Lookup implements StoreBinaryGetLong {
     if (!tryFromRoot(rootRecidRecid, store.merges.tryOptimisticRead())) {
       long stamp = store.merges.readLock();
       try {
-        var unused = tryFromRoot(rootRecidRecid, stamp);
+        var _ = tryFromRoot(rootRecidRecid, stamp);
       } finally {
         store.merges.unlockRead(stamp);
       }
@@ -122,6 +122,7 @@ final class Lookup implements StoreBinaryGetLong {
   }
 
   /** Whether this lookup is for that array, by identity; its content may have changed since. */
+  @SuppressWarnings("ReferenceEquality") // The same array spares comparing its bytes.
   boolean isOf(byte[] sought) {
     return key == sought;
   }

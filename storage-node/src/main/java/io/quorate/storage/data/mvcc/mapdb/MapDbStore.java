@@ -467,7 +467,7 @@ final class MapDbStore implements MvccStore {
       guard.requireUsable();
       maintenance.merge(this::pace);
     } catch (StoreDamagedException e) {
-      var unused = guard.poison(e);
+      var _ = guard.poison(e);
     } catch (CancellationException | StoreFailedException e) {
       LOG.debug("{}: the history is not merged, because the store is closed", directory, e);
     } catch (IOException | RuntimeException | InternalError e) {

@@ -132,7 +132,7 @@ final class PageCache {
       DiskWaits.begin();
       try {
         ByteBuffer target = DISCARDED.duplicate().limit(Math.min(length, DISCARDED.capacity()));
-        var unused = Futures.getUnchecked(channel().read(target, offset));
+        var _ = Futures.getUnchecked(channel().read(target, offset));
       } catch (IOException | UncheckedExecutionException e) {
         // The access to the mapped file follows, and reports a bad block.
         LOG.debug("pages not fetched file={} offset={}", file, offset, e);

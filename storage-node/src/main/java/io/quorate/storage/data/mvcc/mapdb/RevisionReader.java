@@ -149,6 +149,7 @@ final class RevisionReader {
   }
 
   /** Loads a deferred value; null when the revision was compacted meanwhile. */
+  @SuppressWarnings("ReferenceEquality") // The constant is a sentinel.
   private @Nullable KeyVersion complete(CurrentTree tree, KeyVersion row, long revision) {
     if (row.version().value() != CurrentTree.LATER) {
       return row;

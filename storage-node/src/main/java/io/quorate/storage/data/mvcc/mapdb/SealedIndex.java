@@ -282,13 +282,13 @@ record SealedIndex(HistoryLog log, SealedIndex.Footer footer) implements History
     int offset = 0;
     for (int i = 0; i < footer.records(); i++) {
       HistoryRecord record = log.record(offset);
-      var unused = record.value();
+      var _ = record.value();
       offset += record.bytes();
       progress.accept(record.bytes());
     }
     IndexBlocks blocks = new IndexBlocks(log);
     for (int at = footer.start(); at < footer.end(); at += IndexBlocks.BYTES) {
-      var unused = blocks.at(at);
+      var _ = blocks.at(at);
       progress.accept(IndexBlocks.BYTES);
     }
   }

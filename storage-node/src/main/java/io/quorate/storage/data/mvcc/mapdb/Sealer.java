@@ -48,7 +48,7 @@ final class Sealer {
     void finish() throws IOException {
       run();
       try {
-        var unused = done.join();
+        var _ = done.join();
       } catch (CompletionException e) {
         if (e.getCause() instanceof StoreDamagedException damage) {
           throw damage;

@@ -106,7 +106,7 @@ final class Segments {
     if (open.size() == SegmentPolicy.OPEN_SEGMENTS) {
       Segment oldest = open.remove(0);
       oldest.freeze();
-      var unused = oldest.seal();
+      var _ = oldest.seal();
     }
     int limit = Math.max(policy.segmentBytes(), leastBytes);
     open.add(add(Segment.create(directory, nextNumber, freeHandle(), limit, pages)));

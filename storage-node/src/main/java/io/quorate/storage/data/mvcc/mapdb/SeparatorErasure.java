@@ -46,7 +46,7 @@ record SeparatorErasure(CheckedStore store, long rootRecidRecid, NodeMerger merg
 
   private TreeNode leafOf(byte[] key) {
     // This descent holds no lock, and brings the path into the page cache.
-    var unused = new Lookup(store, key, false).fromRoot(rootRecidRecid);
+    var _ = new Lookup(store, key, false).fromRoot(rootRecidRecid);
     long stamp = store.merges.readLock();
     try {
       TreeNode node = read(TreeNode.root(store, rootRecidRecid));

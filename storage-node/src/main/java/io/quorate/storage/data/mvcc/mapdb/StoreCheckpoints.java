@@ -74,7 +74,7 @@ final class StoreCheckpoints {
   void verify(IntConsumer pace) throws IOException {
     if (saved != null) {
       try {
-        var unused = StoreManifest.parse(Files.readAllBytes(directory.resolve(StoreManifest.NAME)));
+        var _ = StoreManifest.parse(Files.readAllBytes(directory.resolve(StoreManifest.NAME)));
       } catch (MalformedException e) {
         throw new StoreDamagedException(String.valueOf(e.getMessage()), e);
       }

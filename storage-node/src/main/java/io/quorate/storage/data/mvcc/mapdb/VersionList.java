@@ -71,7 +71,7 @@ final class VersionList extends AbstractList<Version> {
           kept.add(record);
         }
       }
-      var unused = cursor.next();
+      var _ = cursor.next();
       record = cursor.peek();
     }
     return kept.size() > MAX_KEPT_RECORDS

@@ -114,7 +114,7 @@ record FastFailover(
       int timer = ++timers;
       isWaiting = waitedMs <= node.getOptions().getElectionTimeoutMs();
       if (isWaiting) {
-        var unused =
+        var _ =
             scheduler.schedule(
                 new RepeatedTask("an election", () -> expired(timer)),
                 delayMs,

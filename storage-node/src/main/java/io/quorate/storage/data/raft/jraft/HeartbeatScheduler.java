@@ -77,7 +77,7 @@ final class HeartbeatScheduler implements Scheduler {
           // A replicator that has stopped sends nothing.
           Runnable send = () -> Replicator.sendHeartbeat(id, null);
           if (skips(id, all)) {
-            var unused = inNextInterval(send);
+            var _ = inNextInterval(send);
           } else {
             send.run();
           }
@@ -85,7 +85,7 @@ final class HeartbeatScheduler implements Scheduler {
         }
       }
       // The pause after a rejected message is as long, but its task may read the log.
-      var unused = jraft.schedule(task, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      var _ = jraft.schedule(task, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -154,7 +154,7 @@ public final class JRaftEngine implements AutoCloseable {
   }
 
   private void forEachReplica(String what, long everyMs, Consumer<JRaftReplica> task) {
-    var unused = AlignedTimer.start(scheduler, everyMs, everyMs, () -> forEachReplica(what, task));
+    var _ = AlignedTimer.start(scheduler, everyMs, everyMs, () -> forEachReplica(what, task));
   }
 
   private void forEachReplica(String what, Consumer<JRaftReplica> task) {
@@ -240,7 +240,7 @@ public final class JRaftEngine implements AutoCloseable {
     // An only voter sends no probe, which would record its term earlier.
     adapter.addLeaderListener(leader -> {
       if (leader.equals(selfId)) {
-        var unused = node.led(adapter.leaderTerm());
+        var _ = node.led(adapter.leaderTerm());
       }
     });
     logStorage.votes().withdrawIf(node.voting()::withdraws);
@@ -298,7 +298,7 @@ public final class JRaftEngine implements AutoCloseable {
   }
 
   private void lookLater(Runnable look) {
-    var unused = scheduler.schedule(look, APPLIED_CHECK_MS, TimeUnit.MILLISECONDS);
+    var _ = scheduler.schedule(look, APPLIED_CHECK_MS, TimeUnit.MILLISECONDS);
   }
 
   private JoinPosition joinPosition(String groupId, Path directory) {

@@ -58,7 +58,7 @@ final class JRaftLogStorage implements LogStorage {
         stored.add(configuration(entry));
       }
     }
-    var unused = getEntry(log.lastIndex()); // JRaft reads it while it starts the storage.
+    var _ = getEntry(log.lastIndex()); // JRaft reads it while it starts the storage.
     if (!stored.isEmpty()) {
       this.configuration = stored.get(stored.size() - 1);
     }

@@ -480,7 +480,7 @@ final class JRaftReplica implements RaftReplica {
         node.snapshot(request);
       } else if (machine.appliedIndex() > newest) {
         // JRaft advances its applied index shortly after a batch's proposals are completed.
-        var unused = scheduler.schedule(() -> snapshot(request), 1, TimeUnit.MILLISECONDS);
+        var _ = scheduler.schedule(() -> snapshot(request), 1, TimeUnit.MILLISECONDS);
       } else {
         request.run(com.alipay.sofa.jraft.Status.OK());
       }

@@ -63,7 +63,7 @@ final class JRaftVoteStorage implements RaftMetaStorage {
   /** Syncs for the last time, so that the term outlasts the replica. The log reports a failure. */
   void close() {
     synchronized (syncing) {
-      var unused = sync();
+      var _ = sync();
       isClosed = true;
     }
   }

@@ -46,7 +46,7 @@ record LeadershipTransfer(
           }
         };
     machine.addLeaderListener(listener);
-    var unused = result.whenComplete((leader, error) -> machine.removeLeaderListener(listener));
+    var _ = result.whenComplete((leader, error) -> machine.removeLeaderListener(listener));
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(APPLIED_WAIT_MS);
     scheduler.execute(() -> beginOnceApplied(target, deadlineNanos, result));
     return result;
@@ -72,7 +72,7 @@ record LeadershipTransfer(
       // JRaft says what is wrong with the request.
       begin(target == null ? PeerId.ANY_PEER : PeerIds.of(target), result);
     } else if (System.nanoTime() - deadlineNanos < 0) {
-      var unused =
+      var _ =
           scheduler.schedule(
               () -> beginOnceApplied(target, deadlineNanos, result),
               APPLIED_CHECK_MS,
@@ -100,7 +100,7 @@ record LeadershipTransfer(
     } else if (PeerIds.nodeId(peer).equals(selfId)) {
       result.complete(selfId);
     } else {
-      var unused =
+      var _ =
           scheduler.schedule(
               () -> fail(result, ErrorCode.DEADLINE_EXCEEDED, "the target did not take over"),
               2L * options.electionTimeoutMs() + 1_000,

@@ -73,7 +73,7 @@ final class MembershipChange {
       newVoters.forEach(peer -> progress.forget(PeerIds.nodeId(peer)));
       run(newVoters, done -> node.addLearners(List.copyOf(newVoters), done));
     } else if (!promoted.isEmpty() && !promoted.stream().allMatch(this::isCaughtUp)) {
-      var unused =
+      var _ =
           scheduler.schedule(() -> result.complete(true), CATCH_UP_CHECK_MS, TimeUnit.MILLISECONDS);
     } else if (!promoted.isEmpty()) {
       run(promoted, done -> promote(List.copyOf(promoted), next, done));
@@ -117,7 +117,7 @@ final class MembershipChange {
    * just before JRaft began to wait, an idle group sends no other, and the change would hang.
    */
   private void probeLater(List<PeerId> newVoters) {
-    var unused =
+    var _ =
         scheduler.schedule(
             () -> {
               if (!result.isDone()) {
@@ -146,7 +146,7 @@ final class MembershipChange {
         if (System.nanoTime() - deadlineNanos > 0) {
           fail(ErrorCode.UNAVAILABLE, "node " + PeerIds.nodeId(peer) + " does not reply");
         } else {
-          var unused =
+          var _ =
               scheduler.schedule(
                   () -> retry(added, change, deadlineNanos),
                   CONNECT_CHECK_MS,

@@ -132,7 +132,7 @@ final class RemoteSnapshot {
             .setCount(CHUNK_BYTES)
             .build();
     try {
-      var unused = rpc.getFile(leader, request, CHUNK_TIMEOUT_MS, call);
+      var _ = rpc.getFile(leader, request, CHUNK_TIMEOUT_MS, call);
     } catch (RejectedExecutionException e) {
       // Any other exception would count as a failure of the disk, and discard the download.
       throw new TransferException("the replica stops");

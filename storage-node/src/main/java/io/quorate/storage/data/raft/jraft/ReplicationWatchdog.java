@@ -80,7 +80,7 @@ final class ReplicationWatchdog {
       Set<String> nodeIds = replicators.members();
       progress.nodeIds().stream().filter(replicators::has).forEach(nodeIds::add);
       followers.keySet().retainAll(nodeIds);
-      nodeIds.forEach(id -> check(id, followers.computeIfAbsent(id, unused -> new Follower())));
+      nodeIds.forEach(id -> check(id, followers.computeIfAbsent(id, _ -> new Follower())));
     }
     lastIndexAtLastCheck = lastIndex;
   }
@@ -132,7 +132,7 @@ final class ReplicationWatchdog {
 
   /** Without a successor, a new term of this leader also replaces all of its replication state. */
   private void changeLeader(long stalledTerm) {
-    var unused =
+    var _ =
         transferLeadership
             .get()
             .whenCompleteAsync(

@@ -170,7 +170,7 @@ final class Watermarks implements AutoCloseable {
   /** Marks a clean shutdown. The log must be synced and closed first. */
   @Override
   public synchronized void close() {
-    var unused = restore();
+    var _ = restore();
     isClosed = true;
     records.values().forEach(WatermarkRecord::settle);
     map.force();

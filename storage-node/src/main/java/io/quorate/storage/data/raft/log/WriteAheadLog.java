@@ -93,7 +93,7 @@ final class WriteAheadLog implements AutoCloseable {
     bytes += fileBytes;
     segments.put(taken.number(), new WalSegment(taken.path(), taken.number(), fileBytes));
     put(WalFormat.header(incarnation, taken.number(), sequence + 1), WalFormat.HEADER_BYTES);
-    var unused = put(table);
+    var _ = put(table);
   }
 
   /** Buffers a record and returns the offset of its payload in the segment. */

@@ -72,7 +72,7 @@ final class ClientStream {
   /** Runs an action if the peer replies to a ping that is sent from now on. */
   void ifAlive(Runnable action) {
     context.runOnContext(
-        ignored -> connection.ping(Buffer.buffer(new byte[8])).onSuccess(pong -> action.run()));
+        _ -> connection.ping(Buffer.buffer(new byte[8])).onSuccess(pong -> action.run()));
   }
 
   /** True even when the send queue is full, which rejects non-urgent calls by itself. */
@@ -139,7 +139,7 @@ final class ClientStream {
       return;
     }
     writer.close();
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       try {
         request.cancel();
       } catch (IllegalStateException e) {

@@ -118,20 +118,20 @@ final class PeerLink {
   /** Starts connecting if the link is idle. Never blocks. */
   void connect() {
     if (stream == null) {
-      context.runOnContext(ignored -> start(false));
+      context.runOnContext(_ -> start(false));
     }
   }
 
   /** Connects without waiting for the backoff, because the peer is known to be up. */
   void connectNow() {
     if (stream == null) {
-      context.runOnContext(ignored -> start(true));
+      context.runOnContext(_ -> start(true));
     }
   }
 
   /** Closes the current stream; the link then reconnects, to the peer's likeliest address first. */
   void reconnect(String reason) {
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       misses = 0;
       disconnect(reason);
     });
@@ -151,7 +151,7 @@ final class PeerLink {
   }
 
   void close(String reason) {
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       state = State.CLOSED;
       attempt++;
       cancelGreeting();
@@ -175,7 +175,7 @@ final class PeerLink {
     state = State.CONNECTING;
     long mine = ++attempt;
     long handshakeMs = pauseMs == FIRST_PAUSE_MS ? HANDSHAKE_MS : 3 * HANDSHAKE_MS;
-    vertx.setTimer(handshakeMs, ignored -> failed(mine, "no handshake in time"));
+    vertx.setTimer(handshakeMs, _ -> failed(mine, "no handshake in time"));
     client
         .request(address, Methods.RAFT_EXCHANGE.client())
         .onSuccess(request -> greet(mine, request))
@@ -233,7 +233,7 @@ final class PeerLink {
   }
 
   private void streamClosed(long mine, String reason) {
-    context.runOnContext(ignored -> {
+    context.runOnContext(_ -> {
       if (mine == attempt && state == State.READY) {
         stream = null;
         // pause() and open() each increment the attempt number.
@@ -255,7 +255,7 @@ final class PeerLink {
     long mine = ++attempt;
     vertx.setTimer(
         forMs,
-        ignored -> {
+        _ -> {
           if (mine == attempt) {
             open();
           }
@@ -278,7 +278,7 @@ final class PeerLink {
       response.exceptionHandler(e -> ended("connection lost: " + e.getMessage()));
       response.errorHandler(e -> ended("stream reset: " + e));
       response.endHandler(
-          ignored -> ended("ended by the peer: " + response.status() + statusText(response)));
+          _ -> ended("ended by the peer: " + response.status() + statusText(response)));
     }
 
     private String statusText(GrpcClientResponse<Buffer, Buffer> response) {

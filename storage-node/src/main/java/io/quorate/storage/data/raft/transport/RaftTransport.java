@@ -78,7 +78,7 @@ public final class RaftTransport implements AutoCloseable {
     this.options = options;
     this.listener = listener;
     this.client = options.newClient();
-    options.vertx().setTimer(MIN_TICK_MS, ignored -> tick());
+    options.vertx().setTimer(MIN_TICK_MS, _ -> tick());
   }
 
   /** Serves the streams of peers on the node's server. */
@@ -233,7 +233,7 @@ public final class RaftTransport implements AutoCloseable {
         nextMs = Math.min(nextMs, TimeUnit.NANOSECONDS.toMillis(link.tick(now)) + 1);
       }
     } finally {
-      options.vertx().setTimer(Math.max(MIN_TICK_MS, nextMs), ignored -> tick());
+      options.vertx().setTimer(Math.max(MIN_TICK_MS, nextMs), _ -> tick());
     }
     closeDuplicates();
   }
@@ -261,7 +261,7 @@ public final class RaftTransport implements AutoCloseable {
     request.handler(greeting::received);
     request.exceptionHandler(e -> greeting.ended("connection lost: " + e.getMessage()));
     request.errorHandler(e -> greeting.ended("stream reset: " + e));
-    request.endHandler(ignored -> greeting.ended("ended by the peer"));
+    request.endHandler(_ -> greeting.ended("ended by the peer"));
   }
 
   /**
@@ -360,6 +360,6 @@ public final class RaftTransport implements AutoCloseable {
     closed = true;
     links.values().forEach(link -> link.close(SHUTTING_DOWN));
     accepted.values().forEach(stream -> stream.close(SHUTTING_DOWN));
-    var unused = client.close();
+    var _ = client.close();
   }
 }

@@ -103,7 +103,7 @@ public final class ServerStream {
 
   private void resumeWhenAnswered() {
     if (unanswered.get() < MAX_UNANSWERED / 2 && paused.compareAndSet(true, false)) {
-      context.runOnContext(ignored -> request.resume());
+      context.runOnContext(_ -> request.resume());
     }
   }
 
@@ -116,6 +116,6 @@ public final class ServerStream {
     writer.close();
     handler.closed();
     onClosed.accept(this);
-    context.runOnContext(ignored -> VertxGrpc.reset(request));
+    context.runOnContext(_ -> VertxGrpc.reset(request));
   }
 }

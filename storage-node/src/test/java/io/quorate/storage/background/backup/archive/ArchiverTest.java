@@ -67,7 +67,7 @@ class ArchiverTest {
               List.of(new BackupInfo.Part(part.getFile(), "g1", 0, 0, part.getRevision(), 0, 0)),
               List.of());
       byte[] key = {'k'};
-      var unused =
+      var _ =
           group
               .propose(
                   new Command.Data(
@@ -106,8 +106,7 @@ class ArchiverTest {
       put(group);
       archiver.tick(group, catalog.build());
       ChangeArchive archive = new ChangeArchive(store, "c1c2c3c4", "g1");
-      var unused =
-          TestCluster.eventually(20_000, "segment", () -> archive.list(0).segments().get(0));
+      var _ = TestCluster.eventually(20_000, "segment", () -> archive.list(0).segments().get(0));
       archiver.stop();
 
       wallMs.addAndGet(DAY_MS);
@@ -142,7 +141,7 @@ class ArchiverTest {
       Operation raise =
           new Operation.Revise(
               GroupHarness.TENANT, 0, GroupHarness.EPOCH, Operation.Revise.Action.RAISE, 1L << 50);
-      var unused = group.propose(new Command.Data(raise)).toCompletableFuture().join();
+      var _ = group.propose(new Command.Data(raise)).toCompletableFuture().join();
       put(group);
 
       assertThat(Archiver.backlog(group, 0)).isOne();
@@ -153,7 +152,7 @@ class ArchiverTest {
     byte[] key = {'k'};
     Operation put =
         new Operation.Put(GroupHarness.TENANT, 0, GroupHarness.EPOCH, Condition.ALWAYS, key, key);
-    var unused = group.propose(new Command.Data(put)).toCompletableFuture().join();
+    var _ = group.propose(new Command.Data(put)).toCompletableFuture().join();
   }
 
   /** The group time is a day behind, and the key has an hour left. */
@@ -171,7 +170,7 @@ class ArchiverTest {
       Operation put =
           new Operation.Put(
               GroupHarness.TENANT, 0, GroupHarness.EPOCH, Condition.ALWAYS, key, key, hour);
-      var unused = group.propose(new Command.Data(put)).toCompletableFuture().join();
+      var _ = group.propose(new Command.Data(put)).toCompletableFuture().join();
 
       BackupWork work = BackupWork.newBuilder().setBackupId("b").build();
       BackupPart part =

@@ -60,7 +60,7 @@ class BackupCheckTest {
         SnapshotWriter out =
             SnapshotWriter.create(file, info, true, BackgroundThrottle.unlimited(), () -> false)) {
       out.add(storeKey, List.of(new Version(1, 1, 1, 0, 0, new byte[] {1})));
-      var unused = out.finish();
+      var _ = out.finish();
       var part = new BackupInfo.Part(FILE, "g1", 0, SHARDS - 1, 1, listedKeys, file.size());
       store.complete(
           new BackupInfo(

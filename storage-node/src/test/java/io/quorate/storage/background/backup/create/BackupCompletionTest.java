@@ -86,7 +86,7 @@ class BackupCompletionTest {
   /** A scheduled backup whose part is written; without a cut, as an earlier version began it. */
   private JobRecord.Builder job(long jobId, boolean hasCut) throws IOException {
     Optional<Cut> cut =
-        Optional.of(Cut.newBuilder().setAtMs(DAY_MS + jobId).build()).filter(unused -> hasCut);
+        Optional.of(Cut.newBuilder().setAtMs(DAY_MS + jobId).build()).filter(_ -> hasCut);
     String backupId = BackupId.of("a", DAY_MS, CLUSTER, jobId, cut);
     byte[] sha256 = BackupStoreTest.write(store, backupId, "g1-n2-1.qsnap", "keys");
     JobRecord.Builder job = JobRecord.newBuilder().setJobId(jobId).setStartedAtMs(DAY_MS + jobId);
@@ -116,7 +116,7 @@ class BackupCompletionTest {
 
   /** Completes a backup and records it as the end of its job does. */
   private String made(JobRecord.Builder job) {
-    var unused = complete(job, false);
+    var _ = complete(job, false);
     BackupWork work = job.getBackup();
     if (work.hasCut()) {
       put(
@@ -146,7 +146,7 @@ class BackupCompletionTest {
     try (BackupFile file = store.create(backupId, "g1-n2-1.qsnap");
         SnapshotWriter out =
             SnapshotWriter.create(file, info, true, BackgroundThrottle.unlimited(), () -> false)) {
-      var unused = out.finish();
+      var _ = out.finish();
       job.getBackupBuilder()
           .getPartsBuilder(0)
           .setSizeBytes(file.size())
@@ -156,7 +156,7 @@ class BackupCompletionTest {
   }
 
   private String madeByHand(JobRecord.Builder job) {
-    var unused = complete(job, false);
+    var _ = complete(job, false);
     BackupWork work = job.getBackup();
     put(
         CatalogKeys.manualBackups(work.getTenant().getTenantId()) + work.getBackupId(),
@@ -172,8 +172,8 @@ class BackupCompletionTest {
 
   @Test
   void aRotationAndAScheduleLeaveEachOthersBackups() throws IOException {
-    var unusedScheduled = made(job(1, true));
-    var unusedOwn = madeByHand(rotating(2));
+    var _ = made(job(1, true));
+    var _ = madeByHand(rotating(2));
     String scheduled = made(job(3, true));
     String own = madeByHand(rotating(4));
 
@@ -219,7 +219,7 @@ class BackupCompletionTest {
 
   private void put(String key, byte[] record) {
     Command.Mutation put = new Command.Mutation(CatalogKeys.bytes(key), false, record);
-    var unused =
+    var _ =
         meta.propose(new Command.CatalogUpdate(List.of(), List.of(put)))
             .toCompletableFuture()
             .join();
@@ -251,14 +251,14 @@ class BackupCompletionTest {
     String ofOriginal = made(job(2, true));
     catalog.getTenantsBuilder(0).getBackupScheduleBuilder().setKeep(1);
     copyBeganAtMs = DAY_MS + 3;
-    var unused = made(job(4, true));
+    var _ = made(job(4, true));
     String newest = made(job(5, true));
     assertThat(listed()).containsExactly(newest, ofOriginal, ofEarlierVersion);
   }
 
   @Test
   void aPartOfThisNodeMustBeFoundByAnotherOne() throws IOException {
-    var unused = made(job(1, true));
+    var _ = made(job(1, true));
     assertThat(witnessed).isEmpty();
     JobRecord.Builder job = job(2, true);
     job.getBackupBuilder().getPartsBuilder(0).setNodeId("n1");
@@ -281,12 +281,12 @@ class BackupCompletionTest {
 
   @Test
   void retentionDeletesOwnBackupsAndThoseOfEarlierVersionsButNotThoseOfACopy() throws IOException {
-    var unusedOld = made(job(1, false));
+    var _ = made(job(1, false));
     String own = made(job(2, true));
     assertThat(listed()).containsExactly(own);
     JobRecord.Builder ofCopy = job(3, true);
     ofCopy.getBackupBuilder().setKeep(1).getTenantBuilder().setTenantId(9);
-    var unused = complete(ofCopy, false);
+    var _ = complete(ofCopy, false);
 
     JobRecord.Builder next = job(4, true);
     assertThat(complete(next, false)).containsExactly(own);
@@ -359,7 +359,7 @@ class BackupCompletionTest {
     put(CatalogKeys.endedJob(1), failed.build().toByteArray());
     JobRecord.Builder ofCopy = job(1, false);
     JobRecord.Builder running = job(2, true);
-    var unused = made(job(3, true));
+    var _ = made(job(3, true));
     assertThat(part(failed).getParent()).doesNotExist();
     assertThat(List.of(part(ofCopy), part(running))).allMatch(Files::exists);
   }
@@ -383,7 +383,7 @@ class BackupCompletionTest {
     for (int jobId = 1; jobId <= 20; jobId++) {
       CountingFiles files = new CountingFiles(home);
       store = new BackupStore(files, MasterKeySource.NONE);
-      var unused = made(job(jobId, true));
+      var _ = made(job(jobId, true));
       requests.add(files.requests);
     }
     assertThat(requests).containsOnly(requests.get(0));

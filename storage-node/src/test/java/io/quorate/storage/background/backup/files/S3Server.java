@@ -69,7 +69,7 @@ public final class S3Server implements AutoCloseable {
       Matcher started = STARTED.matcher(line);
       if (started.find()) {
         port = Integer.parseInt(started.group(1));
-        Thread rest = new Thread(() -> output.lines().forEach(unused -> {}), "s3-server-output");
+        Thread rest = new Thread(() -> output.lines().forEach(_ -> {}), "s3-server-output");
         rest.setDaemon(true);
         rest.start();
         return;

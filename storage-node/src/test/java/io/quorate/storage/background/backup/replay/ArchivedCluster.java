@@ -60,7 +60,7 @@ public final class ArchivedCluster implements AutoCloseable {
       Group group = GroupHarness.group(directory.resolve(groupId), () -> false, () -> nowMs);
       groups.put(groupId, group);
       // The first mark is written in the background, and must be there before the clock moves.
-      var unused =
+      var _ =
           TestCluster.eventually(
               20_000,
               "a time mark",
@@ -95,7 +95,7 @@ public final class ArchivedCluster implements AutoCloseable {
   }
 
   void propose(String groupId, Command command) {
-    var unused = group(groupId).propose(command).toCompletableFuture().join();
+    var _ = group(groupId).propose(command).toCompletableFuture().join();
   }
 
   /** Half a second later, writes the one key of a group, and records a cut. */

@@ -81,7 +81,7 @@ class LegacyArchiveTest {
                     ? Version.tombstone(revision)
                     : new Version(revision, revision, 1, 0, 0, value)));
       }
-      var unused = out.finish();
+      var _ = out.finish();
     }
   }
 

@@ -283,7 +283,7 @@ class PointInTimeTest {
   @Test
   void onlyTheKeysOfATransactionOverSeveralGroupsAreArchivedAndBackedUp() {
     commit(prepare(1, "committed"));
-    var unused = prepare(2, "undecided");
+    var _ = prepare(2, "undecided");
     cluster.put("g1", "plain");
     cluster.archive();
     assertThat(restored(LATEST)).isEqualTo("[plain, committed] at 1500");
@@ -404,7 +404,7 @@ class PointInTimeTest {
       for (Row mark : marks) {
         out.add(mark.key(), mark.versions());
       }
-      var unused = out.finish();
+      var _ = out.finish();
     }
   }
 

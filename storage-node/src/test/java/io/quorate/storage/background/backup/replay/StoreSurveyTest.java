@@ -139,7 +139,7 @@ class StoreSurveyTest {
         .matches(loss -> loss.problem().contains(OF_G1));
     assertThat(status().tenants().get(0).newestAt()).isEqualTo(Timestamps.of(cluster.nowMs - 500));
 
-    var unused = backUp();
+    var _ = backUp();
     assertThat(status().archiveLosses()).hasSize(1);
     store.delete(first);
     assertThat(status().archiveLosses()).isEmpty();
@@ -183,7 +183,7 @@ class StoreSurveyTest {
 
   @Test
   void aBackupThatIsDatedInTheFutureHidesNoTimes() throws IOException {
-    var unused = backUp(TimeUnit.DAYS.toMillis(1), ArchivedCluster.CLUSTER);
+    var _ = backUp(TimeUnit.DAYS.toMillis(1), ArchivedCluster.CLUSTER);
     write(1);
     assertThat(status().archiveLosses()).isEmpty();
 
@@ -208,7 +208,7 @@ class StoreSurveyTest {
   @Test
   void aDamagedUploadIsReportedAndRestoresNoTime() throws IOException {
     String id = UploadIds.next(Instant.ofEpochMilli(cluster.nowMs));
-    var unused = backUp(id, 0, BackupOwners.uploadsOf(ArchivedCluster.CLUSTER));
+    var _ = backUp(id, 0, BackupOwners.uploadsOf(ArchivedCluster.CLUSTER));
     assertThat(status().tenants().get(0).newestAt()).isNull();
 
     store.files().delete(id, "g1.qsnap");
@@ -246,7 +246,7 @@ class StoreSurveyTest {
 
   @Test
   void anOldMarkStaysUntilItsFileIsPruned() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     write(2);
     List<String> names = store.files().list(OF_G1);
     store.ledger().note(OF_G1 + "." + names.get(1), BackupLedger.State.DAMAGED, "changed");
@@ -265,11 +265,11 @@ class StoreSurveyTest {
 
   @Test
   void aPauseDiffersFromMissingChangesAndBothSurveysCountTheSameRecentGaps() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     write(6);
     List<String> names = store.files().list(OF_G1);
     store.files().delete(OF_G1, names.get(names.size() - 5));
-    var unusedSecond = backUp();
+    var _ = backUp();
     write(1);
     cluster.advanceWithoutCuts(2_000);
     write(1);
@@ -286,10 +286,10 @@ class StoreSurveyTest {
 
   @Test
   void noChangesAreMissingBeforeABackupThatIsMadeInAPause() throws IOException {
-    var unused = backUp();
+    var _ = backUp();
     write(1);
     cluster.nowMs += 3_000;
-    var unusedSecond = backUp();
+    var _ = backUp();
     assertThat(allTimes().ranges().get(0).gapAfter()).isEqualTo(RestorableRange.PENDING);
 
     write(1);

@@ -237,7 +237,7 @@ class TenantPauseTest {
 
   @Test
   void aRollbackWithoutWritesEndsNoWatch() {
-    var unused = job.begin(1);
+    var _ = job.begin(1);
 
     rollBack();
     write(put(TENANT, "c", "client"));
@@ -252,7 +252,7 @@ class TenantPauseTest {
         new Command.CatalogUpdate(
             List.of(),
             List.of(StoredHolds.hold(JOB, new StoredHolds.HeldRevision(before, 1, TENANT)))));
-    var unused = job.begin(1);
+    var _ = job.begin(1);
     assertThatThrownBy(() -> next.begin(1)).hasMessageContaining("another job");
     job.commit(Step.COMMIT);
     assertThatThrownBy(() -> next.begin(1)).hasMessageContaining("another job");
@@ -268,7 +268,7 @@ class TenantPauseTest {
     apply(new Command.Move(MoveCommand.newBuilder().setMove(move).setBeginExport(true).build()));
     Command freeze =
         new Command.Move(MoveCommand.newBuilder().setMove(move).setFreeze(true).build());
-    var unused = job.begin(1);
+    var _ = job.begin(1);
 
     apply(freeze);
     assertThat(group.machine().ownership().move(TENANT).isPaused()).isFalse();
@@ -363,7 +363,7 @@ class TenantPauseTest {
 
   @Test
   void theRemovalOfATenantDeletesItsPause() {
-    var unused = job.begin(1);
+    var _ = job.begin(1);
 
     apply(new Command.RemoveTenant(TENANT, 100));
 

@@ -31,7 +31,7 @@ class BackupStoreReloadTest {
     store = new BackupStore(config(first, OLD));
     store.expect(store.identify());
     reload = new BackupStoreReload(store, config(first, OLD));
-    var unused = BackupStoreTest.write(store, "b-1", "g1-n1-1.qsnap", "keys");
+    var _ = BackupStoreTest.write(store, "b-1", "g1-n1-1.qsnap", "keys");
   }
 
   private static BackupConfig config(Path directory, String keys) {
@@ -48,7 +48,7 @@ class BackupStoreReloadTest {
   @Test
   void aRetiredKeyStaysUntilItsBackupsAreDeleted() throws IOException {
     reload.apply(config(first, NEW + "\n" + OLD));
-    var unused = BackupStoreTest.write(store, "b-2", "g1-n1-1.qsnap", "keys");
+    var _ = BackupStoreTest.write(store, "b-2", "g1-n1-1.qsnap", "keys");
     assertThatThrownBy(() -> reload.check(config(first, NEW))).hasMessageContaining("further line");
 
     store.delete("b-1");
@@ -72,7 +72,7 @@ class BackupStoreReloadTest {
   @Test
   void aKeyThatOnlyTheArchiveNeedsStays() throws IOException {
     String between = "C" + OLD.substring(1);
-    var unused = BackupStoreTest.write(store, "a-20261230-c1c2c3-1-h00000001", "g1.qsnap", "keys");
+    var _ = BackupStoreTest.write(store, "a-20261230-c1c2c3-1-h00000001", "g1.qsnap", "keys");
     List<String> writers = List.of(OLD, OLD, between, NEW, NEW);
     for (int i = 0; i < writers.size(); i++) {
       String name = StoreAuthenticationTest.segment(1_800_000_000_000L + i, i);

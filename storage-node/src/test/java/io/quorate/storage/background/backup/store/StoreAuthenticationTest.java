@@ -97,7 +97,7 @@ class StoreAuthenticationTest {
         SnapshotWriter out =
             SnapshotWriter.create(file, info, true, BackgroundThrottle.unlimited(), () -> false)) {
       out.add(StoreKeys.of(7, 0, new byte[] {1}), List.of(new Version(1, 1, 1, 0, 0, new byte[1])));
-      var unused = out.finish();
+      var _ = out.finish();
       store.complete(manifest(backupId, file.size()), Map.of(PART, file.sha256()));
     }
   }

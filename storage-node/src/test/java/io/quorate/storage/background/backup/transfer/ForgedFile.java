@@ -101,7 +101,7 @@ final class ForgedFile {
       for (Map.Entry<byte[], List<Version>> row : rows.entrySet()) {
         out.add(row.getKey(), row.getValue());
       }
-      var unused = out.finish();
+      var _ = out.finish();
     }
     return bytes.toByteArray();
   }

@@ -93,6 +93,10 @@ class RoleChangesTest {
 
   @Test
   void theRolesOfATenantHaveABound() {
+    fillUpWithLargeRoles();
+  }
+
+  private void fillUpWithLargeRoles() {
     GrantRecord large =
         GRANT.toBuilder().clearEnd().setStart(ByteString.copyFrom(new byte[2_000])).build();
     for (int i = 0; i < 4; i++) {
@@ -122,7 +126,7 @@ class RoleChangesTest {
   void largeRolesStayWithinTheAllowance() {
     upgrade();
 
-    theRolesOfATenantHaveABound();
+    fillUpWithLargeRoles();
     put(plane(0, 36));
   }
 

@@ -60,7 +60,7 @@ class SessionLimitTest {
   void aSessionThatIsEndedFreesItsPlace() {
     store(MAX_SESSIONS - 1);
     signIn(1);
-    var unused = acme.change(IdentityFixture.end("corp:u0", "s"));
+    var _ = acme.change(IdentityFixture.end("corp:u0", "s"));
     signIn(1);
     acme.refused(ErrorCode.TOO_MANY_REQUESTS, next());
   }
@@ -104,7 +104,7 @@ class SessionLimitTest {
 
   private void signIn(int times) {
     for (int i = 0; i < times; i++) {
-      var unused = acme.change(next());
+      var _ = acme.change(next());
     }
   }
 

@@ -29,7 +29,7 @@ class SessionsTest {
   void whoHasNoRecordLogsOutToo() {
     acme.actor = "corp:ann";
     assertThat(acme.isGood("x", 1)).isTrue();
-    var unused = acme.change(end("corp:ann", "x"));
+    var _ = acme.change(end("corp:ann", "x"));
     assertThat(acme.isGood("x", 1)).isFalse();
     acme.refused(ErrorCode.NOT_FOUND, end("corp:bob", "y"));
   }
@@ -89,7 +89,7 @@ class SessionsTest {
   void aClockThatGoesBackDoesNotExtendTheGrace() {
     SessionRecord stolen = acme.signIn("ada");
     acme.nowMs += 3_600_000;
-    var unused = acme.change(renewal(stolen));
+    var _ = acme.change(renewal(stolen));
     acme.nowMs -= 1_800_000;
 
     assertThat(acme.change(renewal(stolen)).hasSession()).isFalse();

@@ -67,7 +67,7 @@ class SigningKeyRotationTest {
 
   @Test
   void oneAfterTheOther() {
-    var unused = rotate(1_000);
+    var _ = rotate(1_000);
     assertThatThrownBy(() -> rotate(1_000)).hasMessageContaining("rotation is already in progress");
   }
 

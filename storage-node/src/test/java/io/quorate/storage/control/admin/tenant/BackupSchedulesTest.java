@@ -50,7 +50,7 @@ final class BackupSchedulesTest {
             .build());
     catalog.put(CatalogKeys.group("g1"), GroupRecord.newBuilder().setGroupId("g1").build());
     var tenant = CreateTenantRequest.newBuilder().setName("acme");
-    var unused = catalog.change(rules, CatalogChange.newBuilder().setCreateTenant(tenant).build());
+    var _ = catalog.change(rules, CatalogChange.newBuilder().setCreateTenant(tenant).build());
     tag = DefinitionTags.of(set(put(DAILY).setIfAbsent(true)));
   }
 
@@ -66,20 +66,20 @@ final class BackupSchedulesTest {
 
   @Test
   void anEditOfAnOutdatedScheduleIsRejected() {
-    var unused = set(put(LATER).setIfMatch(tag));
+    var _ = set(put(LATER).setIfMatch(tag));
     assertFails(put(DAILY).setIfMatch(tag));
   }
 
   @Test
   void anEditDoesNotBringBackAnEndedSchedule() {
-    var unused = set(unschedule());
+    var _ = set(unschedule());
     assertFails(put(LATER).setIfMatch(tag));
   }
 
   @Test
   void aRunDoesNotOutdateAnEdit() {
     var due = CreateBackupRequest.newBuilder().setTenant("acme").setScheduled(true);
-    var unused =
+    var _ =
         catalog.change(
             rules,
             CatalogChange.newBuilder().setCreateBackup(due).build(),
@@ -90,7 +90,7 @@ final class BackupSchedulesTest {
 
   @Test
   void theAuditLineHasTheOldAndTheNewValues() {
-    var unused = set(put(LATER));
+    var _ = set(put(LATER));
     assertThat(audited())
         .containsExactly(
             "cron=0 4 * * *",
@@ -104,7 +104,7 @@ final class BackupSchedulesTest {
 
   @Test
   void theAuditLineOfAnEndedScheduleHasItsValues() {
-    var unused = set(unschedule());
+    var _ = set(unschedule());
     assertThat(audited())
         .contains("old_cron=0 3 * * *", "old_keep=2")
         .allMatch(detail -> detail.startsWith("old_"));

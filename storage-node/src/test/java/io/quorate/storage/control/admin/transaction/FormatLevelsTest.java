@@ -42,7 +42,7 @@ class FormatLevelsTest {
   void theLevelRisesToTheLowestThatAllNodesReport() {
     assertThat(report(node("n1", 4), node("n2", 0))).isEmpty();
 
-    var unused = done(report(node("n1", 4), node("n2", 3)).orElseThrow());
+    var _ = done(report(node("n1", 4), node("n2", 3)).orElseThrow());
 
     assertThat(view().getCluster().getFormatLevel()).isEqualTo(3);
     assertThat(catalog.audit())
@@ -53,7 +53,7 @@ class FormatLevelsTest {
 
   @Test
   void versionsFromBeforeTheUpgradeMayBeIncomplete() {
-    var unused = done(report(node("n1", 14), node("n2", 14)).orElseThrow());
+    var _ = done(report(node("n1", 14), node("n2", 14)).orElseThrow());
     TenantRecord tenant = TenantRecord.getDefaultInstance();
     long raisedMs = catalog.audit().get(0).getTimeMs();
 
@@ -64,7 +64,7 @@ class FormatLevelsTest {
 
   @Test
   void aSilentNodeHoldsTheLevelBackWhateverItOnceReported() {
-    var unused = report(node("n2", 3));
+    var _ = report(node("n2", 3));
 
     assertThat(report(node("n1", 3))).isEmpty();
   }
@@ -80,7 +80,7 @@ class FormatLevelsTest {
 
   @Test
   void aNodeBelowTheLevelCannotJoin() {
-    var unused = done(report(node("n1", 3), node("n2", 3)).orElseThrow());
+    var _ = done(report(node("n1", 3), node("n2", 3)).orElseThrow());
 
     assertThatThrownBy(() -> join(node("n3", 0))).hasMessageContaining("the cluster has level 3");
     join(node("n3", 3));
@@ -96,7 +96,7 @@ class FormatLevelsTest {
     CatalogChange create =
         CatalogChange.newBuilder().setCreateJoinToken(CreateJoinTokenRequest.newBuilder()).build();
     String token = catalog.change(administration, create).getJoinToken().getToken();
-    var unused =
+    var _ =
         done(
             CatalogChange.newBuilder()
                 .setJoin(JoinRequest.newBuilder().setNode(node).setToken(token)));

@@ -122,7 +122,7 @@ class BackupFindingsTest {
             ScheduledBackups.next(TenantDirectory.of(view.build()), context, 1, tasks)
                 .orElseThrow();
 
-    var unused =
+    var _ =
         tasks.track(
             next.get().task(),
             CompletableFuture.failedStage(ErrorCode.UNAVAILABLE.error("no cut")));

@@ -128,7 +128,7 @@ class BackupStepsTest {
     Operation put =
         new Operation.Put(
             GroupHarness.TENANT, 0, GroupHarness.EPOCH, Condition.ALWAYS, key, new byte[0]);
-    var unused = group.propose(new Command.Data(put)).toCompletableFuture().join();
+    var _ = group.propose(new Command.Data(put)).toCompletableFuture().join();
     return group.machine().position().revision();
   }
 
@@ -136,7 +136,7 @@ class BackupStepsTest {
     long revision = write();
     housekeeping.tick();
     // It is applied after the compaction.
-    var unused = write();
+    var _ = write();
     return group.machine().position().compactRevision() < revision;
   }
 
@@ -229,8 +229,8 @@ class BackupStepsTest {
   void aBackupEndsWhenItsHistoryIsAlwaysCompacted() {
     copying =
         () -> {
-          var unusedRevision = write();
-          var unused = group.compact(0).toCompletableFuture().join();
+          var _ = write();
+          var _ = group.compact(0).toCompletableFuture().join();
         };
     assertThat(endedAfterMinutes().getError()).isEqualTo("revision_compacted");
   }
@@ -260,7 +260,7 @@ class BackupStepsTest {
 
   @Test
   void aManualBackupFailsAtOnceIfTheStoreWasNeverReached() throws IOException {
-    var unused = Files.createFile(directory.resolve(BACKUP));
+    var _ = Files.createFile(directory.resolve(BACKUP));
     catalog.getJobsBuilder(0).getBackupBuilder().clearKeep();
     assertThat(endedAfterMinutes().getError()).isEqualTo("backup_store_failed");
     assertThat(nowNanos.get()).isLessThan(TimeUnit.MINUTES.toNanos(5));
@@ -268,7 +268,7 @@ class BackupStepsTest {
 
   @Test
   void aManualBackupWaitsForAStoreThatHasWorked() throws IOException {
-    var unused = Files.createFile(directory.resolve(BACKUP));
+    var _ = Files.createFile(directory.resolve(BACKUP));
     catalog.getJobsBuilder(0).getBackupBuilder().clearKeep();
     catalog.getClusterBuilder().getBackupStoreBuilder().setStoreId("known");
     assertThat(endedAfterMinutes().getDetail()).startsWith("on node n1, ");
@@ -282,10 +282,10 @@ class BackupStepsTest {
     work.getCutBuilder().putGroups("g1", HistoryPoint.newBuilder().setRevision(revision).build());
     copying =
         () -> {
-          var unused = write();
+          var _ = write();
           housekeeping.tick();
         };
-    var unused = write();
+    var _ = write();
     assertThat(endedAfterMinutes().getPart().getRevision()).isEqualTo(revision);
   }
 
@@ -325,7 +325,7 @@ class BackupStepsTest {
     // A new leader may queue the step before it has applied the start of the pause.
     tick();
     Command pause = new Command.Pause(Command.Pause.Step.BEGIN, GroupHarness.TENANT, 2, 1);
-    var unused = group.propose(pause).toCompletableFuture().join();
+    var _ = group.propose(pause).toCompletableFuture().join();
 
     tick();
 

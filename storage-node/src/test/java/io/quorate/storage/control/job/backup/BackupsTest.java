@@ -64,7 +64,7 @@ class BackupsTest {
     for (String groupId : new String[] {"g1", "g2", "meta"}) {
       catalog.put(CatalogKeys.group(groupId), GroupRecord.newBuilder().setGroupId(groupId).build());
     }
-    var unused =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setCreateTenant(CreateTenantRequest.newBuilder().setName("acme")));
@@ -73,12 +73,12 @@ class BackupsTest {
   @Test
   void aBackupThatIsCancelledDuringItsTestKeepsItsCreator() throws InvalidProtocolBufferException {
     JobRecord job = backUp();
-    var unused = done(job, "g1");
+    var _ = done(job, "g1");
     JobRecord.Builder testing = done(job, "g2").toBuilder();
     testing.getBackupBuilder().setKeepOwn(2).getCreatorBuilder().setUsername("cron");
     catalog.put(CatalogKeys.runningJob(job.getJobId()), testing.build());
 
-    unused =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())));
@@ -100,7 +100,7 @@ class BackupsTest {
     JobRecord next = done(job, "g2");
     assertThat(next.getBackup().getGroupsList()).containsExactly("g1", "meta");
     rejects(ErrorCode.CONFLICT, "has done its part", () -> done(job, "g2"));
-    var unused = done(job, "g1");
+    var _ = done(job, "g1");
     JobRecord ended = done(job, "meta");
     assertThat(ended.getResult()).isEqualTo("ok");
     assertThat(ended.getBackup().getPartsList())
@@ -115,19 +115,19 @@ class BackupsTest {
     create.getCreateBackupBuilder().setTenant("acme").setPriority(JobPriority.JOB_PRIORITY_LOW);
     JobRecord job = change(create);
     assertThat(job.getPriority()).isEqualTo(JobPriority.JOB_PRIORITY_LOW);
-    var unused = advance(job, BackupStep.newBuilder().setGroupId("g1").setBytes(10));
+    var _ = advance(job, BackupStep.newBuilder().setGroupId("g1").setBytes(10));
 
     CatalogChange.Builder update = CatalogChange.newBuilder();
     update
         .getUpdateJobBuilder()
         .setJobId(job.getJobId())
         .setPriority(JobPriority.JOB_PRIORITY_HIGH);
-    var unusedUpdate = change(update);
+    var _ = change(update);
     JobRecord next = advance(job, BackupStep.newBuilder().setGroupId("g2").setBytes(5));
     assertThat(next.getPriority()).isEqualTo(JobPriority.JOB_PRIORITY_HIGH);
     assertThat(next.getBackup().getBytesDone()).isEqualTo(15);
 
-    var unusedEnd = done(job, "meta");
+    var _ = done(job, "meta");
     rejects(ErrorCode.CONFLICT, "the job has ended", () -> change(update));
     update.getUpdateJobBuilder().setJobId(99);
     rejects(ErrorCode.NOT_FOUND, "no such job", () -> change(update));
@@ -135,7 +135,7 @@ class BackupsTest {
 
   @Test
   void aScheduledBackupHasThePriorityOfItsSchedule() {
-    var unused =
+    var _ =
         schedule(
             BackupSchedule.newBuilder()
                 .setCron("0 3 * * *")
@@ -153,7 +153,7 @@ class BackupsTest {
     JobRecord job = restore();
     assertThat(job.getBackup().getGroupsList()).containsExactly("g1", "g2", "meta");
     assertThat(tenant().getSuspended()).isTrue();
-    var unusedJob = done(job, "meta");
+    var _ = done(job, "meta");
     for (CatalogChange.Builder change :
         new CatalogChange.Builder[] {
           CatalogChange.newBuilder()
@@ -163,7 +163,7 @@ class BackupsTest {
         }) {
       rejects(ErrorCode.CHANGE_IN_PROGRESS, "job 1 is a restore", () -> change(change));
     }
-    var unused = done(job, "g1");
+    var _ = done(job, "g1");
     assertThat(tenant().getSuspended()).isTrue();
     assertThat(done(job, "g2").getResult()).isEqualTo("ok");
     assertThat(tenant().getSuspended()).isFalse();
@@ -192,9 +192,9 @@ class BackupsTest {
     purge.getPurgeTenantBuilder().setName("acme").setTenantId(deleted.getTenantId());
     rejects(ErrorCode.CHANGE_IN_PROGRESS, "job 1 is a backup of tenant acme", () -> change(purge));
     for (String groupId : new String[] {"g1", "g2", "meta"}) {
-      var unused = done(job, groupId);
+      var _ = done(job, groupId);
     }
-    var unused = change(purge);
+    var _ = change(purge);
     assertThat(catalog.get(CatalogKeys.tenant("acme"))).isEmpty();
   }
 
@@ -229,7 +229,7 @@ class BackupsTest {
     assertThat(cancelled.getResult()).isEqualTo("cancelled");
     JobRecord job = restoreInPlace();
     for (String groupId : new String[] {"g1", "g2", "meta"}) {
-      var unused = done(job, groupId);
+      var _ = done(job, groupId);
     }
     JobRecord failed =
         advance(
@@ -250,10 +250,10 @@ class BackupsTest {
   void aRestoreInPlaceThatFailsMidwayNamesTheBackupThatUndoesIt() {
     JobRecord job = restoreInPlace();
     for (String groupId : new String[] {"g1", "g2", "meta"}) {
-      var unused = done(job, groupId);
+      var _ = done(job, groupId);
     }
     BackupStep.Builder step = BackupStep.newBuilder().setBackupId("b");
-    var unused = advance(job, step.setGroupId("meta"));
+    var _ = advance(job, step.setGroupId("meta"));
     JobRecord failed =
         advance(job, step.setGroupId("g1").setError("conflict").setDetail("too many changes"));
     assertThat(failed.getError())
@@ -293,7 +293,7 @@ class BackupsTest {
     rejects(
         ErrorCode.CHANGE_IN_PROGRESS, "job 1 is a restore of tenant copy", () -> change(backup));
     for (String groupId : new String[] {"meta", "g1", "g2"}) {
-      var unused = done(restore, groupId);
+      var _ = done(restore, groupId);
     }
     assertThat(change(backup).getBackup().getTenant().getName()).isEqualTo("system");
   }
@@ -334,7 +334,7 @@ class BackupsTest {
             .setRestoredBy(tenant("acme").getTenantId())
             .build();
     catalog.put(CatalogKeys.tenant("acme-r99"), copy);
-    var unused = suspend(true);
+    var _ = suspend(true);
     assertThat(tenant("acme-r99").getSuspended()).isTrue();
     CatalogChange.Builder change = CatalogChange.newBuilder();
     change.getActorBuilder().setTenant("acme").setSubject("ann");
@@ -342,7 +342,7 @@ class BackupsTest {
     restore.setBackupId("b").setSource("acme").setByOwner(true).getTenantBuilder().setShards(16);
     rejects(ErrorCode.TENANT_SUSPENDED, "suspended", () -> change(change));
 
-    var unusedToo = suspend(false);
+    var _ = suspend(false);
     assertThat(tenant("acme-r99").getSuspended()).isFalse();
   }
 
@@ -480,7 +480,7 @@ class BackupsTest {
         .setTrial(true);
     rejects(ErrorCode.CONFLICT, "needs format level", () -> change(change));
     change.getScheduleBackupsBuilder().getScheduleBuilder().setTrial(false);
-    var unused = change(change);
+    var _ = change(change);
   }
 
   @Test
@@ -492,9 +492,9 @@ class BackupsTest {
             .setKeep(2)
             .setTrial(true)
             .build();
-    var unusedTenant = schedule(tried);
+    var _ = schedule(tried);
     // No group is left for a new tenant.
-    var unused =
+    var _ =
         change(
             CatalogChange.newBuilder()
                 .setCreateTenant(
@@ -507,7 +507,7 @@ class BackupsTest {
             CatalogChange.newBuilder()
                 .setCreateBackup(
                     CreateBackupRequest.newBuilder().setTenant("acme").setScheduled(true)));
-    var unusedSteps = List.of(done(job, "g1"), done(job, "g2"));
+    var _ = List.of(done(job, "g1"), done(job, "g2"));
     JobRecord ended = done(job, "meta");
     assertThat(ended.getResult()).isEqualTo("ok");
     assertThat(ended.getError()).startsWith("the backup was not tried: all groups are reserved");
@@ -520,14 +520,13 @@ class BackupsTest {
   void aChangedScheduleKeepsTheStateOfItsLastBackup() {
     BackupSchedule daily =
         BackupSchedule.newBuilder().setCron("0 3 * * *").setTimeZone("UTC").setKeep(2).build();
-    var unusedTenant = schedule(daily);
+    var _ = schedule(daily);
     JobRecord job =
         change(
             CatalogChange.newBuilder()
                 .setCreateBackup(
                     CreateBackupRequest.newBuilder().setTenant("acme").setScheduled(true)));
-    var unused =
-        advance(job, BackupStep.newBuilder().setGroupId("g1").setError("backup_store_full"));
+    var _ = advance(job, BackupStep.newBuilder().setGroupId("g1").setError("backup_store_full"));
 
     BackupSchedule changed = schedule(daily.toBuilder().setKeep(3).build()).getBackupSchedule();
     assertThat(changed.getKeep()).isEqualTo(3);
@@ -543,10 +542,10 @@ class BackupsTest {
         TenantRecord.newBuilder().setTenantId(2).setName("system").build());
     CatalogChange.Builder cancel = CatalogChange.newBuilder();
     cancel.getCancelJobBuilder().setJobId(restore().getJobId());
-    var unused = change(cancel);
+    var _ = change(cancel);
     CatalogChange.Builder purge = CatalogChange.newBuilder();
     purge.getPurgeTenantBuilder().setName("copy").setTenantId(tenant().getTenantId());
-    var unusedToo = change(purge);
+    var _ = change(purge);
     CatalogChange.Builder cluster = CatalogChange.newBuilder();
     cluster.getRestoreBackupBuilder().setBackupId("b");
     rejects(ErrorCode.CONFLICT, "into a new cluster", () -> change(cluster));
@@ -567,7 +566,7 @@ class BackupsTest {
         RestoreCatalogRequest.newBuilder().setJobId(job.getJobId());
     request.addRowsBuilder().setName(CatalogKeys.tenant("acme")).setRecord(record.toByteString());
     for (int attempt = 0; attempt < 2; attempt++) {
-      var unused = change(CatalogChange.newBuilder().setRestoreCatalog(request));
+      var _ = change(CatalogChange.newBuilder().setRestoreCatalog(request));
       int shards = 0;
       for (CatalogRecord route :
           catalog.list(CatalogKeys.routes(record.getTenantId()), "", Integer.MAX_VALUE)) {
@@ -579,7 +578,7 @@ class BackupsTest {
     }
 
     request.getCutBuilder().setAtMs(1);
-    var unusedFirst = change(CatalogChange.newBuilder().setRestoreCatalog(request));
+    var _ = change(CatalogChange.newBuilder().setRestoreCatalog(request));
     request.getCutBuilder().setAtMs(2);
     assertThatThrownBy(() -> change(CatalogChange.newBuilder().setRestoreCatalog(request)))
         .hasMessageContaining("another time");
@@ -602,7 +601,7 @@ class BackupsTest {
         .setName(CatalogKeys.tenant("acme"))
         .setRecord(tenant("acme").toBuilder().addVersionRules(rule).build().toByteString());
 
-    var unused = change(CatalogChange.newBuilder().setRestoreCatalog(request));
+    var _ = change(CatalogChange.newBuilder().setRestoreCatalog(request));
 
     assertThat(tenant("acme").getVersionRulesList()).containsExactly(rule);
   }

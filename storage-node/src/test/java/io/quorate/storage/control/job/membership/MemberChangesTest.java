@@ -103,7 +103,7 @@ class MemberChangesTest {
   void aCancelledRejoinKeepsTheOldDirectory() {
     JobRecord job = cancel(rejoinN3());
 
-    var unused = end(job, group().getChange().getEpoch());
+    var _ = end(job, group().getChange().getEpoch());
     assertThat(end(job, "g2", group("g2").getChange().getEpoch()).getResult())
         .isEqualTo("cancelled");
 
@@ -115,7 +115,7 @@ class MemberChangesTest {
   void aRejoinFailsIfAnotherJobHasKeptItsNodeInAGroup() {
     JobRecord job = rejoinN3();
     WantedMembers alone = members("g2", List.of("n1")).toBuilder().setSurvivor("n1").build();
-    var unused = done(change(THREE, alone));
+    var _ = done(change(THREE, alone));
 
     JobRecord ended = end(job, group().getChange().getEpoch());
 
@@ -160,7 +160,7 @@ class MemberChangesTest {
   @Test
   void aCancellationThatTakesLongIsTurnedBackByAnotherOne() {
     JobRecord job = replaceN3();
-    var unused = cancel(job);
+    var _ = cancel(job);
     GroupRecord turnedBack = group();
     assertThat(cancel(job).getCancelledAtMs()).isEqualTo(MapCatalog.NOW_MS);
     assertThat(group()).isEqualTo(turnedBack);
@@ -169,7 +169,7 @@ class MemberChangesTest {
     catalog.put(
         CatalogKeys.runningJob(job.getJobId()),
         cancel(job).toBuilder().setCancelledAtMs(MapCatalog.NOW_MS - 60_000).build());
-    var unusedToo = cancel(job);
+    var _ = cancel(job);
     assertThat(group().getChange().getWanted().getVotersList()).containsExactly("n1", "n2", "n4");
     assertThat(end(job, group().getChange().getEpoch()).getResult()).isEqualTo("cancelled");
     assertThat(group().getReplicasList()).containsExactly("n1", "n2", "n4");
@@ -181,7 +181,7 @@ class MemberChangesTest {
     catalog.put(
         CatalogKeys.runningJob(job.getJobId()),
         cancel(job).toBuilder().setCancelledAtMs(MapCatalog.NOW_MS + 3_600_000).build());
-    var unused = cancel(job);
+    var _ = cancel(job);
     assertThat(group().getChange().getWanted().getVotersList()).containsExactly("n1", "n2", "n4");
   }
 
@@ -192,7 +192,7 @@ class MemberChangesTest {
     catalog.put(
         CatalogKeys.runningJob(job.getJobId()), job.toBuilder().setKind("member.repair").build());
     job = end(job, group().getChange().getEpoch());
-    var unused = cancel(job);
+    var _ = cancel(job);
     assertThat(end(job, group().getChange().getEpoch()).getResult()).isEqualTo("cancelled");
     assertThat(group().getReplicasList()).isEqualTo(THREE);
   }
@@ -216,7 +216,7 @@ class MemberChangesTest {
 
   @Test
   void aNodeThatAJobNeedsStays() {
-    var unused =
+    var _ =
         done(change(THREE, members("g1", List.of("n1", "n2")), members("g1", List.of("n1", "n4"))));
     rejects(
         ErrorCode.CHANGE_IN_PROGRESS,
@@ -302,7 +302,7 @@ class MemberChangesTest {
   void aRecoveryIsNotTurnedBack() {
     WantedMembers alone = members("g1", List.of("n1")).toBuilder().setSurvivor("n1").build();
     JobRecord job = done(change(THREE, alone, members("g1", List.of("n1", "n4")))).getJob();
-    var unused =
+    var _ =
         done(
             CatalogChange.newBuilder()
                 .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())));
@@ -392,7 +392,7 @@ class MemberChangesTest {
     rejects(ErrorCode.CONFLICT, "upgrade and start n2 first", change(THREE, outdated));
 
     WantedMembers alone = members("g1", List.of("n1")).toBuilder().setSurvivor("n1").build();
-    var unused = end(done(change(THREE, alone)).getJob(), group().getChange().getEpoch());
+    var _ = end(done(change(THREE, alone)).getJob(), group().getChange().getEpoch());
     assertThat(group().getRevisionFloor()).isGreaterThan(1L << 32);
     rejects(
         ErrorCode.CONFLICT,
@@ -415,7 +415,7 @@ class MemberChangesTest {
   /** A node deletes a replica that is older than its joined epoch in the catalog. */
   @Test
   void aSurvivorThatTheRecoveredCatalogDoesNotListKeepsItsReplica() {
-    var unused = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
+    var _ = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
     recoverMeta();
 
     WantedMembers alone = members("g1", List.of("n4")).toBuilder().setSurvivor("n4").build();
@@ -424,19 +424,19 @@ class MemberChangesTest {
     assertThat(group().getJoinedMap()).isEmpty();
 
     // The replica on n1 is of the history that was given up.
-    unused = end(job, group().getChange().getEpoch());
+    var _ = end(job, group().getChange().getEpoch());
     assertThat(group().getJoinedMap()).isEqualTo(Map.of("n1", group().getChange().getEpoch()));
   }
 
   @Test
   void aNodeThatMayHaveBecomeAVoterInTheLostEpochsKeepsItsReplica() {
-    var unused = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
+    var _ = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
     long lastKnown = number(CatalogKeys.EPOCH);
     recoverMeta();
 
     JobRecord job = replaceN3();
     assertThat(group().getJoinedMap()).isEqualTo(Map.of("n4", lastKnown));
-    unused = end(job, group().getChange().getEpoch());
+    var _ = end(job, group().getChange().getEpoch());
     assertThat(group().getJoinedMap()).isEqualTo(Map.of("n4", lastKnown));
   }
 
@@ -491,7 +491,7 @@ class MemberChangesTest {
     List<String> wanted = List.of("n1", "n2", "n4");
     JobRecord stuck = done(change(THREE, members("g1", wanted), members("g2", wanted))).getJob();
     WantedMembers alone = members("g1", List.of("n1")).toBuilder().setSurvivor("n1").build();
-    var unused = done(change(THREE, alone));
+    var _ = done(change(THREE, alone));
     JobRecord cancelled =
         done(CatalogChange.newBuilder()
                 .setCancelJob(CancelJobRequest.newBuilder().setJobId(stuck.getJobId())))
@@ -513,7 +513,7 @@ class MemberChangesTest {
     job = restarted(job, "n2", 11);
     assertThat(job.getRestartsList()).containsExactly("n1");
     assertThat(job.getNodeStartedAtMs()).isZero();
-    var unused = restarted(job, "n1", 20);
+    var _ = restarted(job, "n1", 20);
     assertThat(restarted(job, "n1", 21).getResult()).isEqualTo("ok");
     restart.getRestartNodesBuilder().clear();
     assertThat(done(restart).getJob().getRestartsList()).containsExactly("n1", "n2", "n3", "n4");
@@ -538,13 +538,13 @@ class MemberChangesTest {
     JobRecord last = JobRecord.getDefaultInstance();
     for (int i = 0; i <= 1_000; i++) {
       last = done(change(THREE, THREE)).getJob();
-      var unused = end(last, group().getChange().getEpoch());
+      var _ = end(last, group().getChange().getEpoch());
     }
     assertThat(last.getJobId()).isEqualTo(1_001);
     assertThat(catalog.list(CatalogKeys.ENDED_JOBS, "", 2_000)).hasSize(1_000);
 
     recoverMeta();
-    var unused = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
+    var _ = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
     assertThat(catalog.list(CatalogKeys.ENDED_JOBS, "", 2_000)).hasSize(1_000);
   }
 
@@ -582,7 +582,7 @@ class MemberChangesTest {
         join(n5.toBuilder().setNodeId("../n6").build(), token));
     rejects(ErrorCode.JOIN_TOKEN_INVALID, "join token", join(n5, "another"));
 
-    var unused =
+    var _ =
         done(
             CatalogChange.newBuilder()
                 .setRemoveNode(RemoveNodeRequest.newBuilder().setNodeId("n5")));

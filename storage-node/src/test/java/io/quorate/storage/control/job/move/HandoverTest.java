@@ -138,7 +138,7 @@ final class HandoverTest {
             cluster.job.getMove().getCurrent());
     IntStream.range(0, 10).forEach(step -> driver.step(cluster.job.getMove(), true));
     long ofFreeze = timeoutsMs.get(timeoutsMs.size() - 1);
-    var unused = driver.step(cluster.job.getMove(), false);
+    var _ = driver.step(cluster.job.getMove(), false);
     assertThat(timeoutsMs.get(timeoutsMs.size() - 1))
         .isEqualTo(timeoutsMs.get(0))
         .isGreaterThan(ofFreeze);

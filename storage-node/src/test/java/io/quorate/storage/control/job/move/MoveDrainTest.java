@@ -53,7 +53,7 @@ final class MoveDrainTest {
         .as("for a driver that can wait again")
         .isTrue();
     cluster.heal();
-    var unused = await(transfer);
+    var _ = await(transfer);
     assertThat(send(MoveCommand.newBuilder().setFreeze(true)))
         .isEqualTo(MovePhase.MOVE_PHASE_FROZEN);
   }

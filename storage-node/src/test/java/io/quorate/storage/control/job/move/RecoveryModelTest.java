@@ -69,7 +69,7 @@ final class RecoveryModelTest {
       for (int source : ends("g1")) {
         for (int target : ends("g2")) {
           Map<String, Integer> ends = Map.of(META, meta, "g1", source, "g2", target, "g3", 0);
-          var unused = recover(ends, () -> false, () -> true, new TreeMap<>(ends).toString());
+          var _ = recover(ends, () -> false, () -> true, new TreeMap<>(ends).toString());
         }
       }
     }
@@ -238,7 +238,7 @@ final class RecoveryModelTest {
     cluster.runUntil(() -> {
       cluster.nowMs += 30_000;
       if (isRepairNext.getAsBoolean()) {
-        var unused = cluster.repairOnce(Map.of());
+        var _ = cluster.repairOnce(Map.of());
         checkKept(cluster, kept);
       }
       Optional<JobRecord> running =

@@ -85,7 +85,7 @@ final class RevertAcrossMovesTest {
     expected.put("overwritten3", "right");
     assertThat(cluster.move("g2", 1, 2)).isTrue();
 
-    var unused =
+    var _ =
         cluster.begin(
             selection("created", "over*3").putAllTarget(before).putAllReplaced(cluster.position()));
 
@@ -96,8 +96,7 @@ final class RevertAcrossMovesTest {
   @Test
   void aSelectionClaimsOnlyTheKeysThatCanMatch() {
     Map<String, Long> now = cluster.position();
-    var unused =
-        cluster.begin(selection("created", "same*").putAllTarget(before).putAllReplaced(now));
+    var _ = cluster.begin(selection("created", "same*").putAllTarget(before).putAllReplaced(now));
 
     assertThatThrownBy(
             () -> cluster.begin(selection("a", "same1").putAllTarget(before).putAllReplaced(now)))
@@ -122,7 +121,7 @@ final class RevertAcrossMovesTest {
   }
 
   private void compact(String groupId) {
-    var unused = cluster.groups.get(groupId).compact(0).toCompletableFuture().join();
+    var _ = cluster.groups.get(groupId).compact(0).toCompletableFuture().join();
   }
 
   @ParameterizedTest

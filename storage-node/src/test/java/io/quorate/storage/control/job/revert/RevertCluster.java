@@ -91,7 +91,7 @@ final class RevertCluster implements AutoCloseable {
   }
 
   private void apply(String groupId, Command command) {
-    var unused = groups.get(groupId).propose(command).toCompletableFuture().join();
+    var _ = groups.get(groupId).propose(command).toCompletableFuture().join();
   }
 
   private TenantRoute route() {

@@ -68,7 +68,7 @@ final class RevertFallbackTest {
   }
 
   private JobRecord beginAfterACompaction() {
-    var unused = cluster.groups.get("g2").compact(0).toCompletableFuture().join();
+    var _ = cluster.groups.get("g2").compact(0).toCompletableFuture().join();
     return cluster.begin(scope);
   }
 

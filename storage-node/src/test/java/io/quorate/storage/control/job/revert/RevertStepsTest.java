@@ -83,7 +83,7 @@ class RevertStepsTest {
   }
 
   private long apply(Operation operation) {
-    var unused = group.propose(new Command.Data(operation)).toCompletableFuture().join();
+    var _ = group.propose(new Command.Data(operation)).toCompletableFuture().join();
     return group.machine().position().revision();
   }
 
@@ -98,7 +98,7 @@ class RevertStepsTest {
   private void updateHolds(CatalogView view) {
     new JobHistory(new RevertHolds(() -> 600_000)).tick(group, view);
     // Proposals are applied in order.
-    var unused =
+    var _ =
         group.propose(new Command.CatalogUpdate(List.of(), List.of())).toCompletableFuture().join();
   }
 

@@ -38,7 +38,7 @@ class PauseKeeperTest {
         List.of(
             new Command.AssignShards(TENANT, 0, 0, 1, true),
             new Command.Pause(Step.BEGIN, TENANT, JOB, CATALOG_REVISION))) {
-      var unused = group.propose(command).toCompletableFuture().join();
+      var _ = group.propose(command).toCompletableFuture().join();
     }
     group.onPublished(position -> {
       TenantPause pause = group.machine().ownership().pause(TENANT);

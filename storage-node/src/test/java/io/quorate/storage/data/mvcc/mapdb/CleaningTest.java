@@ -129,7 +129,7 @@ final class CleaningTest {
       records.write(records.allocate(), record, record.length);
     }
     for (Segment segment : records.freeze().live()) {
-      var unused = segment.seal();
+      var _ = segment.seal();
       segment.sync(() -> {});
     }
     for (int id = 10; id <= 160; id += 10) {

@@ -172,7 +172,7 @@ final class EngineBenchmark {
               .toList();
       runs(
           1,
-          unused ->
+          _ ->
               store.putSorted(
                   block,
                   (key, previous) ->

@@ -29,7 +29,7 @@ final class FailedLoadTest {
 
   @AfterEach
   void clearInterrupt() {
-    var unused = Thread.interrupted();
+    var _ = Thread.interrupted();
   }
 
   @Test

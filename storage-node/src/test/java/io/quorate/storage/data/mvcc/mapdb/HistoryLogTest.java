@@ -17,7 +17,7 @@ final class HistoryLogTest {
   void aDelayedSyncMayFindItsFileSealedOrClosed() throws IOException {
     Path file = directory.resolve("history-0.log");
     HistoryLog log = HistoryLog.create(file, 1 << 20);
-    var unused =
+    var _ =
         log.append(new byte[] {1}, 2, new Version(1, 1, 1, 0, 0, new byte[100_000]), Stamp.NONE);
     int end = log.usedBytes();
 

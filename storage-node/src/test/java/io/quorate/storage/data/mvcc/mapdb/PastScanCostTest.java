@@ -27,14 +27,15 @@ final class PastScanCostTest {
       long past = write.next();
       write.put("middle", "old");
       write.publish();
-      var unused = write.next();
+      var _ = write.next();
       for (int i = 0; i < 10_000; i++) {
         write.put((reverse ? "z" : "a") + i, "new");
       }
       write.publish();
       ScanBudget large = new ScanBudget(1_000, 1_000_000, false, reverse);
       // The first scan also sorts the history.
-      long usual = Math.min(allocatedBy(store, past, large), allocatedBy(store, past, large));
+      long first = allocatedBy(store, past, large);
+      long usual = Math.min(first, allocatedBy(store, past, large));
 
       assertThat(allocatedBy(store, past, new ScanBudget(rows, bytes, false, reverse)))
           .isLessThan(2 * usual);

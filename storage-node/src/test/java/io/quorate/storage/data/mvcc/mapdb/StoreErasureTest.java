@@ -171,7 +171,7 @@ final class StoreErasureTest {
     } while (!writes.isDone());
     writes.join();
     writer.checkpoint();
-    var unused = new StoreWorkload(store).step();
+    var _ = new StoreWorkload(store).step();
     store.close();
 
     MvccStore model = new InMemoryStores().create(directory);

@@ -119,10 +119,9 @@ final class TreeAgeingTest {
           } while (!isOver.get());
         };
     Executor ownThread = task -> new Thread(task).start();
+    CompletableFuture<Void> firstReader = CompletableFuture.runAsync(reader, ownThread);
     CompletableFuture<Void> readers =
-        CompletableFuture.allOf(
-            CompletableFuture.runAsync(reader, ownThread),
-            CompletableFuture.runAsync(reader, ownThread));
+        CompletableFuture.allOf(firstReader, CompletableFuture.runAsync(reader, ownThread));
     try {
       for (int i = 0; i < Integer.getInteger("test.steps", 15_000); i++) {
         if (i % 100 != 0) {

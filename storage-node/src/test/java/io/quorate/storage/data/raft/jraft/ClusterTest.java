@@ -205,13 +205,13 @@ class ClusterTest {
           });
       CompletableFuture<Long> write;
       try {
-        var unused = TestCluster.propose(old.replicas.get(G), "stall");
+        var _ = TestCluster.propose(old.replicas.get(G), "stall");
         stalled.get(5, TimeUnit.SECONDS);
         write =
             CompletableFuture.supplyAsync(
                 () -> cluster.write(G, "b"), Thread.ofPlatform().daemon()::start);
         Await.until(() -> next.machines.get(G).entries().contains("b"));
-        var unusedTransfer = old.replicas.get(G).transferLeadership(next.id);
+        var _ = old.replicas.get(G).transferLeadership(next.id);
         Await.until(write::isDone);
       } finally {
         resumed.complete(null);

@@ -93,7 +93,7 @@ record HostileFaults(HostileGroup group, Random random) {
     List<HostileNode> victims =
         shuffled(group.running()).stream().limit(1 + random.nextInt(3)).toList();
     for (HostileNode victim : victims) {
-      var unused = victim.replica().snapshot();
+      var _ = victim.replica().snapshot();
       group.serve(random.nextInt(30));
       if (random.nextInt(3) == 0) {
         victim.reopenReplica();
@@ -178,7 +178,7 @@ record HostileFaults(HostileGroup group, Random random) {
     routesFrom(Set.of(leader.id)).stream()
         .filter(route -> group.network.isOpen(route))
         .forEach(route -> group.network.block(route, Blockage.SILENT));
-    var unused = leader.replica().transferLeadership(null);
+    var _ = leader.replica().transferLeadership(null);
     group.serve(ELECTION_TIMEOUT_MS / 3);
     routesFrom(Set.of(leader.id)).stream()
         .filter(route -> group.network.isOpen(route))

@@ -67,7 +67,7 @@ final class HostileNetwork implements AutoCloseable {
   HostileNetwork(Random random, Consumer<String> violations) {
     this.random = random;
     this.violations = violations;
-    var unused =
+    var _ =
         loop.scheduleWithFixedDelay(
             this::expireCalls, DEADLINE_CHECK_MS, DEADLINE_CHECK_MS, TimeUnit.MILLISECONDS);
   }
@@ -192,7 +192,7 @@ final class HostileNetwork implements AutoCloseable {
             violations.accept("an engine threw on the network's thread: " + e);
           }
         };
-    var unused = loop.schedule(checked, delayMs, TimeUnit.MILLISECONDS);
+    var _ = loop.schedule(checked, delayMs, TimeUnit.MILLISECONDS);
   }
 
   private synchronized void expireCalls() {

@@ -8,7 +8,7 @@ final class IdleHeartbeatsTest {
   private final IdleHeartbeats heartbeats = new IdleHeartbeats(100);
 
   IdleHeartbeatsTest() {
-    var unused = heartbeats.skips(0, 2, 0, 7, 0);
+    var _ = heartbeats.skips(0, 2, 0, 7, 0);
   }
 
   @Test

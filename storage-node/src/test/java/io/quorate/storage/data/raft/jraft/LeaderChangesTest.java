@@ -20,9 +20,9 @@ class LeaderChangesTest {
     changes.heard(3, "n2", Cause.DISK, false);
     changes.expect(Cause.SHUTDOWN);
     changes.expect(Cause.LEADER_GONE);
-    var unused = changes.led(5);
+    var _ = changes.led(5);
     // As after a transfer that has failed.
-    unused = changes.led(5);
+    var _ = changes.led(5);
     changes.heard(6, "n3", Cause.APPLY, false);
     changes.heard(7, "n2", null, false);
 

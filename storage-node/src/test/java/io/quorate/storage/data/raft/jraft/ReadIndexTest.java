@@ -158,7 +158,7 @@ class ReadIndexTest {
     try (TestCluster cluster = new TestCluster(directory, 1, List.of(G), FAST)) {
       TestNode node = cluster.leader(G);
       RaftReplica replica = node.replicas.get(G);
-      var unused = TestCluster.propose(replica, "poison").exceptionally(e -> -1L);
+      var _ = TestCluster.propose(replica, "poison").exceptionally(e -> -1L);
       Await.until(() -> node.machines.get(G).failure() != null);
       assertThatThrownBy(() -> TestCluster.read(replica).get(5, TimeUnit.SECONDS))
           .hasMessageContaining("FAILED");

@@ -60,7 +60,7 @@ class ReplicaMemoryTest {
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     follower.machines.get(GROUP).beforeEntry(entry -> resumed.join());
     long last = 0;
-    try (MemoryAccount unused = occupy(follower, ROOM_BYTES)) {
+    try (var _ = occupy(follower, ROOM_BYTES)) {
       for (int i = 0; i < 30; i++) {
         last = cluster.write(GROUP, LARGE);
       }
@@ -79,7 +79,7 @@ class ReplicaMemoryTest {
     TestNode follower = cluster.follower(GROUP);
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     follower.machines.get(GROUP).beforeEntry(entry -> resumed.join());
-    try (MemoryAccount unused = occupy(follower, ROOM_BYTES)) {
+    try (var _ = occupy(follower, ROOM_BYTES)) {
       while (follower.memory.rejections(MemoryUse.LOG) == 0) {
         cluster.write(GROUP, LARGE);
       }
@@ -99,7 +99,7 @@ class ReplicaMemoryTest {
   void aLeaderWithoutMemoryDelaysItsMessagesAndStaysLeader() {
     TestNode leader = cluster.leader(GROUP);
     CompletableFuture<Long> written;
-    try (MemoryAccount unused = occupy(leader, 0)) {
+    try (var _ = occupy(leader, 0)) {
       written = TestCluster.propose(leader.replicas.get(GROUP), LARGE);
       Await.until(() -> leader.memory.rejections(MemoryUse.REPLICATION) > 4);
       assertThat(written).isNotDone();
@@ -117,7 +117,7 @@ class ReplicaMemoryTest {
       last = cluster.write(GROUP, LARGE);
     }
     long keptForUrgentUses = leader.memory.limitBytes() / 8;
-    try (MemoryAccount unused = occupy(leader, keptForUrgentUses + ROOM_BYTES)) {
+    try (var _ = occupy(leader, keptForUrgentUses + ROOM_BYTES)) {
       cluster.start(followerId);
       awaitAppliedAndReleased(last);
     }

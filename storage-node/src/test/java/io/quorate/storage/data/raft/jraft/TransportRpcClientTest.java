@@ -98,13 +98,13 @@ class TransportRpcClientTest {
     send(PROBE);
     send(PROBE);
     send(PROBE);
-    var unused = reply(0, ACCEPTED);
+    var _ = reply(0, ACCEPTED);
     long steps = progress.of(FOLLOWER).steps();
 
-    unused = reply(1, error(RaftError.EINVAL));
+    var _ = reply(1, error(RaftError.EINVAL));
     assertThat(progress.of(FOLLOWER).steps()).isEqualTo(steps);
 
-    unused = reply(2, error(RaftError.EBUSY));
+    var _ = reply(2, error(RaftError.EBUSY));
     assertThat(progress.of(FOLLOWER).steps()).isGreaterThan(steps);
   }
 

@@ -197,7 +197,7 @@ class LogDamageTest {
   private List<LogDamage> damagesOf(String group) {
     try (SharedLog shared = SharedLog.open(directory)) {
       try {
-        var unused = shared.openGroup(group);
+        var _ = shared.openGroup(group);
       } catch (LogDamageException e) {
         assertThat(e.damage().groupId()).isEqualTo(group);
       }

@@ -102,7 +102,7 @@ class NodeLogTest {
 
         private void arrive() throws IOException {
           for (Pending write : List.copyOf(pending)) {
-            if (write.file == file) {
+            if (write.file.equals(file)) {
               write.arrive();
               pending.remove(write);
             }

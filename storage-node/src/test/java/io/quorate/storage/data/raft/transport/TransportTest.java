@@ -188,13 +188,13 @@ class TransportTest {
     // A reply completes it on the stream's event loop, which sends nothing until both are queued.
     CompletableFuture<BytesValue> onEventLoop = new CompletableFuture<>();
     CompletableFuture<BytesValue> firstReply =
-        onEventLoop.thenCompose(ignored ->
+        onEventLoop.thenCompose(_ ->
             call(a, "b", large, 20_000)
                 .applyToEither(
                     call(a, "b", PING, true, 20_000, new CompletableFuture<>()), reply -> reply));
 
     // Not awaited: a thread that waits for a future may run its dependents itself.
-    var unused = call(a, "b", PING, false, 20_000, onEventLoop);
+    var _ = call(a, "b", PING, false, 20_000, onEventLoop);
 
     assertThat(firstReply.get(20, TimeUnit.SECONDS).getValue().size())
         .isEqualTo(PING.getValue().size());
