@@ -46,6 +46,7 @@ import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.common.WireFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -494,7 +495,7 @@ final class GrpcKvTest {
               request.headers().set("authorization", EdgeFixture.OWNER);
               var answer = request.response().compose(GrpcKvTest::collect);
               // Without this, Vert.x omits the headers of a call that has no message.
-              request.writeHead();
+              request.format(WireFormat.PROTOBUF).writeHead();
               messages.forEach(request::write);
               request.end();
               return answer;

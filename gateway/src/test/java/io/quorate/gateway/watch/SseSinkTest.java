@@ -120,7 +120,7 @@ final class SseSinkTest {
   }
 
   private void read(String path, HttpClientResponse answer) {
-    answer.exceptionHandler(gone -> told.add(path + "is over"));
+    answer.end().onFailure(gone -> told.add(path + "is over"));
     answer.handler(bytes -> {
       told.add(path + bytes);
       if (path.equals(STALLED)) {
