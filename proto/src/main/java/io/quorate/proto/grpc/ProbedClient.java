@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.AttributeKey;
+import io.quorate.proto.vertx.HttpClients;
 import io.quorate.proto.vertx.NettyChannels;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -45,8 +46,7 @@ public final class ProbedClient implements HttpClient {
   ProbedClient(Vertx vertx, HttpClientOptions options, int pingIntervalMs, long waitMs) {
     this.waitMs = waitMs;
     this.pool =
-        vertx
-            .httpClientBuilder()
+        HttpClients.builder(vertx)
             .with(options)
             .with(new PoolOptions().setHttp2MaxSize(1).setMaxWaitQueueSize(MAX_WAITING_CALLS))
             .withConnectHandler(connection -> ConnectionProbe.start(connection, pingIntervalMs))

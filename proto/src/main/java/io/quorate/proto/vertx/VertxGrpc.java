@@ -16,7 +16,9 @@ import io.vertx.grpc.client.impl.GrpcClientRequestImpl;
 import io.vertx.grpc.client.impl.Http2GrpcClientInvoker;
 import io.vertx.grpc.common.GrpcError;
 import io.vertx.grpc.common.GrpcReadStream;
+import io.vertx.grpc.common.GrpcWriteStream;
 import io.vertx.grpc.common.ServiceMethod;
+import io.vertx.grpc.common.impl.GrpcWriteStreamBase;
 import io.vertx.grpc.common.impl.Utils;
 
 /** What the public interfaces of Vert.x gRPC lack. */
@@ -65,21 +67,28 @@ public final class VertxGrpc {
    * which waits behind the messages that a stalled caller has not read.
    */
   public static void reset(GrpcReadStream<?> call) {
-    Object stream =
-        PrivateField.read("io.vertx.grpc.server.impl.GrpcServerRequestImpl", "inbound", call);
-    var response =
-        (HttpServerResponse)
-            PrivateField.read(
-                "io.vertx.grpc.server.impl.HttpGrpcOutboundStream", "httpResponse", stream);
+    HttpServerResponse response = Served.response(call);
     if (!response.closed()) {
       var _ = response.reset(GrpcError.CANCELLED.http2ResetCode);
     }
   }
 
   /**
-   * Cancels a call when its connection closes, as if the caller had reset it. Vert.x does not
-   * notify a call whose request is complete, and then throws a NullPointerException at its
-   * response.
+   * Runs a task when a served call's status is written. Vert.x itself ends a call whose message is
+   * malformed or too large, and tells none of its handlers.
+   */
+  public static void whenEnded(GrpcReadStream<?> call, Runnable task) {
+    Served.response(call).endHandler(_ -> task.run());
+  }
+
+  /** Without such a task, Vert.x throws at a reset whose code gRPC does not define. */
+  public static void whenReset(GrpcWriteStream<?> response, Runnable task) {
+    ((GrpcWriteStreamBase<?, ?>) response).errorHandler(_ -> task.run());
+  }
+
+  /**
+   * Cancels a call when its connection closes, as if the caller had reset it. Vert.x reports that
+   * only as a failure, and would still let the call respond.
    */
   public static void cancelOnDisconnect(HttpServerRequest request) {
     if (request instanceof HttpServerRequestImpl stream) {
@@ -90,6 +99,18 @@ public final class VertxGrpc {
               stream.handleReset(GrpcError.CANCELLED.http2ResetCode);
             }
           });
+    }
+  }
+
+  /** A class of its own, because clients lack the server's library. */
+  private static final class Served {
+    static final PrivateField STREAM =
+        new PrivateField("io.vertx.grpc.server.impl.GrpcServerRequestImpl", "inbound");
+    static final PrivateField RESPONSE =
+        new PrivateField("io.vertx.grpc.server.impl.HttpGrpcOutboundStream", "httpResponse");
+
+    static HttpServerResponse response(GrpcReadStream<?> call) {
+      return (HttpServerResponse) RESPONSE.of(STREAM.of(call));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.runtime.discovery;
 
 import io.quorate.proto.file.TextFile;
+import io.quorate.proto.vertx.HttpClients;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -56,8 +57,9 @@ record ConsulAgent(URI url, Optional<Path> tokenFile, Optional<Path> ca) {
     HttpClient client = context.get(ConsulAgent.class);
     if (client == null) {
       client =
-          vertx.createHttpClient(
-              new HttpClientOptions().setKeepAlive(false).setConnectTimeout(TIMEOUT_MS));
+          HttpClients.builder(vertx)
+              .with(new HttpClientOptions().setKeepAlive(false).setConnectTimeout(TIMEOUT_MS))
+              .build();
       context.put(ConsulAgent.class, client);
     }
     return client;

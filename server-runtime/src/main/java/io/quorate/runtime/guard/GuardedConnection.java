@@ -134,7 +134,7 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
       return false;
     }
     if (handler.handler() instanceof Http2ConnectionHandler http2) {
-      DroppedTrailers.install(http2);
+      DroppedHeaders.install(http2);
       Http2Requests streams = new Http2Requests(budget, handler);
       http2.connection().addListener(streams);
       requests = streams;

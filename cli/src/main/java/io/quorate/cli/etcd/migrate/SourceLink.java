@@ -1,6 +1,7 @@
 package io.quorate.cli.etcd.migrate;
 
 import com.google.protobuf.Message;
+import io.quorate.proto.vertx.HttpClients;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -55,8 +56,7 @@ final class SourceLink implements AutoCloseable {
 
   private HttpClient newClient() {
     // A broken connection fails its calls, which report it. Without a handler it is logged too.
-    return vertx
-        .httpClientBuilder()
+    return HttpClients.builder(vertx)
         .with(options)
         .withConnectHandler(connection -> connection.exceptionHandler(reported -> {}))
         .build();

@@ -114,6 +114,9 @@ public final class PeerClient {
 
   /** The error that the node put into the trailers, if it did. */
   private static <R> Future<R> failure(GrpcClientResponse<?, R> response, Throwable error) {
+    if (response.trailers() == null) {
+      return Future.failedFuture(error);
+    }
     GrpcTrailers trailers = new GrpcTrailers(response.headers(), response.trailers());
     if (!trailers.hasCode()) {
       return Future.failedFuture(error);

@@ -1,6 +1,7 @@
 package io.quorate.storage.cluster.rpc;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.vertx.VertxGrpc;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -61,7 +62,9 @@ public abstract class ServedCall<Q, R> {
 
   /** Starts to read the request of a unary call. */
   final void openUnary() {
+    VertxGrpc.whenEnded(grpc, this::end);
     grpc.errorHandler(error -> end());
+    VertxGrpc.whenReset(grpc.response(), this::end);
     grpc.exceptionHandler(error -> end());
     grpc.handler(this::receive);
   }

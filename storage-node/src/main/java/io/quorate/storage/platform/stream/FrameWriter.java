@@ -2,7 +2,6 @@ package io.quorate.storage.platform.stream;
 
 import io.quorate.proto.frame.CallFrames;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.WriteStream;
 import java.util.ArrayList;
@@ -44,9 +43,6 @@ public final class FrameWriter {
 
   /** On the event loop only. */
   private @Nullable Runnable whenEmpty;
-
-  /** On the event loop only. */
-  private Future<Void> lastWrite = Future.succeededFuture();
 
   public FrameWriter(
       Context context,
@@ -108,11 +104,6 @@ public final class FrameWriter {
     }
   }
 
-  /** Succeeds when the connection has taken all that was written so far. On the event loop. */
-  public Future<Void> lastWrite() {
-    return lastWrite;
-  }
-
   public void close() {
     closed = true;
     urgent.clear();
@@ -130,7 +121,7 @@ public final class FrameWriter {
           if (stream.writeQueueFull()) {
             return; // Stays scheduled: the drain handler resumes.
           }
-          lastWrite = stream.write(CallFrames.batch(gather()));
+          var _ = stream.write(CallFrames.batch(gather()));
         }
         scheduled.set(false);
       } while (!isEmpty() && scheduled.compareAndSet(false, true));

@@ -199,9 +199,7 @@ final class DataStream {
     writer.whenEmpty(() -> {
       if (closed.compareAndSet(false, true)) {
         closeWriter();
-        // Vert.x 5.0 throws a NullPointerException if a stream closes while its trailers are
-        // queued, as they are behind a write to a gateway that has disconnected.
-        writer.lastWrite().onSuccess(written -> request.response().end());
+        var _ = request.response().end();
       }
     });
   }

@@ -9,26 +9,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets an HTTP/2 stream close while its trailers are still queued, as they are for a peer that has
- * stopped reading. Vert.x 5.0 queues trailers without a promise, and throws a NullPointerException
- * when it discards them. That is the last step of its clean-up, so nothing is left undone.
+ * Lets an HTTP/2 stream close while its response's headers are still queued, as they are after "100
+ * Continue" for a peer that does not read. Vert.x queues them without a promise, and throws a
+ * NullPointerException when it discards them. That is the last step of its clean-up, so nothing is
+ * left undone.
  *
  * <p>It wraps Vert.x's listener, which handles only these three events. On the connection's event
  * loop.
  */
-final class DroppedTrailers extends Http2ConnectionAdapter {
-  private static final Logger log = LoggerFactory.getLogger(DroppedTrailers.class);
+final class DroppedHeaders extends Http2ConnectionAdapter {
+  private static final Logger log = LoggerFactory.getLogger(DroppedHeaders.class);
 
   private final Http2Connection.Listener vertx;
 
-  DroppedTrailers(Http2Connection.Listener vertx) {
+  DroppedHeaders(Http2Connection.Listener vertx) {
     this.vertx = vertx;
   }
 
   static void install(Http2ConnectionHandler http2) {
     if (http2 instanceof Http2Connection.Listener vertx) {
       http2.connection().removeListener(vertx);
-      http2.connection().addListener(new DroppedTrailers(vertx));
+      http2.connection().addListener(new DroppedHeaders(vertx));
     }
   }
 
@@ -42,12 +43,12 @@ final class DroppedTrailers extends Http2ConnectionAdapter {
       if (frames.length > 0 && !cancelsWrite(frames[0])) {
         throw e;
       }
-      log.debug("stream closed before its trailers were sent stream={}", stream.id());
+      log.debug("stream closed before its headers were sent stream={}", stream.id());
     }
   }
 
   private static boolean cancelsWrite(StackTraceElement frame) {
-    return frame.getClassName().contains(".VertxHttp2Stream$")
+    return frame.getClassName().contains(".DefaultHttp2Stream$")
         && frame.getMethodName().equals("cancel");
   }
 

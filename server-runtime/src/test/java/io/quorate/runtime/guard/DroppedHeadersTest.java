@@ -8,7 +8,7 @@ import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Stream;
 import org.junit.jupiter.api.Test;
 
-final class DroppedTrailersTest {
+final class DroppedHeadersTest {
   private final NullPointerException failure = new NullPointerException();
 
   @Test
@@ -31,7 +31,6 @@ final class DroppedTrailersTest {
             throw failure;
           }
         };
-    new DroppedTrailers(failing)
-        .onStreamClosed(new DefaultHttp2Connection(true).connectionStream());
+    new DroppedHeaders(failing).onStreamClosed(new DefaultHttp2Connection(true).connectionStream());
   }
 }
