@@ -523,13 +523,13 @@ final class AdminUiPagesIT {
   @CsvSource({"default, '', ''", "system, g1, ''", "system, '', done"})
   void onlyAScheduleOfSystemCompletesItsFirstStep(String tenant, String group, String state) {
     open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/jobs").button("Sign out").waitFor();
-    screen.stubNext(
+    screen.stubAll(
         "/admin/v1/backup-schedules",
         200,
         "application/json",
         "{\"items\":[{\"tenant\":\"%s\",\"group\":\"%s\"}]}".formatted(tenant, group));
     // The list is shown only while a step is open.
-    screen.stubNext("/admin/v1/tenants", 200, "application/json", "{\"items\":[]}");
+    screen.stubAll("/admin/v1/tenants", 200, "application/json", "{\"items\":[]}");
 
     screen.link("Overview").click();
 

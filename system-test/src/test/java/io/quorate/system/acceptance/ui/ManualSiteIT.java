@@ -159,7 +159,8 @@ final class ManualSiteIT {
 
   private void failToListTenants() {
     String problem = "{\"code\":\"deadline_exceeded\",\"detail\":\"The read took too long.\"}";
-    screen.stubNext("/admin/v1/tenants*", 504, "application/problem+json", problem);
+    // The overview, which is still loading, asks for them too.
+    screen.stubAll("/admin/v1/tenants*", 504, "application/problem+json", problem);
     screen.link("Tenants").click();
   }
 

@@ -107,12 +107,21 @@ final class Screen implements AutoCloseable {
 
   /** Replaces the response to the next request for such a path. */
   void stubNext(String path, int status, String type, String body) {
+    stub(path, status, type, body, new Page.RouteOptions().setTimes(1));
+  }
+
+  /** Replaces the responses to all further requests for such a path. */
+  void stubAll(String path, int status, String type, String body) {
+    stub(path, status, type, body, new Page.RouteOptions());
+  }
+
+  private void stub(String path, int status, String type, String body, Page.RouteOptions options) {
     page.route(
         "**" + path,
         route ->
             route.fulfill(
                 new Route.FulfillOptions().setStatus(status).setContentType(type).setBody(body)),
-        new Page.RouteOptions().setTimes(1));
+        options);
   }
 
   /** Leaves the next request for such a path unanswered, and adds it to the returned list. */
