@@ -111,7 +111,9 @@ final class KeyBrowserUiIT {
     putWith("ttl=2h", "list/session", "ada");
     List<Request> reads = new ArrayList<>();
     screen.page.onRequest(request -> {
-      if (request.url().matches(".*/v1/(kv|batch).*")) {
+      // Beside the list, the page asks whether the folder is delivered in stages.
+      if (request.url().matches(".*/v1/(kv|batch).*")
+          && !String.valueOf(request.postData()).contains("deliveries/{list/}/record")) {
         reads.add(request);
       }
     });
