@@ -61,7 +61,7 @@ final class GapChecker {
     gap.end()
         .forEach((group, end) -> {
           if (span.start().getOrDefault(group, 0L) < end) {
-            found.add(scope + ": read anew what is older, " + span.start() + ": " + gap);
+            found.add(scope + ": resync returned older data, " + span.start() + ": " + gap);
           }
         });
     Set<String> keys = new TreeSet<>(expected.keySet());
@@ -70,7 +70,7 @@ final class GapChecker {
       Put read = span.base().get(key);
       if (scope.covers(key) && !Objects.equals(read, expected.get(key))) {
         found.add(
-            "%s: read anew at %s %s is %s, all were told %s"
+            "%s: in the resync at %s, %s is %s, all were told %s"
                 .formatted(scope, span.start(), key, read, expected.get(key)));
       }
     }

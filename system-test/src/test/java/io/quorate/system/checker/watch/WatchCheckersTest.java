@@ -238,7 +238,7 @@ final class WatchCheckersTest {
     isFound(
         judge(whole, away(11, 12, 13, Map.of("k/a", A2, "k/b", B1), bare(THIRD), last)),
         "told after revision 13");
-    isFound(judge(whole, away(13, 14, 12, Map.of("k/a", A2), last)), "read anew what is older");
+    isFound(judge(whole, away(13, 14, 12, Map.of("k/a", A2), last)), "resync returned older data");
   }
 
   @Test
