@@ -41,6 +41,7 @@ final class BackupBench extends Benchmark {
   @Override
   void measure() throws Exception {
     try (DevCluster cluster = DevCluster.start("backup-bench", DevCluster.Options.DEFAULT)) {
+      cluster.admin().disableAutopilot();
       QuorateClient owner = client(cluster, "default", "admin", cluster.password());
       TenantContents.fill(owner, 0, keys, LoadSpec.VALUE_BYTES);
       String expected = TenantContents.of(owner);

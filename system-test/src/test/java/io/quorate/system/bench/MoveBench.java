@@ -43,6 +43,7 @@ final class MoveBench extends Benchmark {
             DevCluster.start("move", new DevCluster.Options(3, 2, Map.of(), false));
         Moves moves = new Moves(cluster.client("system"));
         QuorateClient owner = cluster.client("default")) {
+      cluster.admin().disableAutopilot();
       moves.move("default", "g1");
       TenantContents.fill(owner, 0, keys, 256);
       String contents = TenantContents.of(owner);

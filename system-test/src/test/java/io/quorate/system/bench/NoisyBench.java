@@ -59,6 +59,7 @@ final class NoisyBench extends Benchmark {
   @Override
   void measure() throws IOException, InterruptedException {
     try (DevCluster cluster = DevCluster.start("noisy-tenant", DevCluster.Options.DEFAULT)) {
+      cluster.admin().disableAutopilot();
       run(cluster);
     }
   }

@@ -67,10 +67,14 @@ public final class QuorateSide implements Side {
     return balanced(DevCluster.start(name, new DevCluster.Options(groups, Map.of())));
   }
 
-  /** Otherwise the cluster moves leaders after five minutes, and a warm load gets a cold one. */
+  /**
+   * Fixes the groups and their leaders. After five minutes, the cluster would otherwise move a warm
+   * load to a cold leader, or add groups, which one of two compared clusters may not get.
+   */
   private static QuorateSide balanced(DevCluster cluster) throws IOException, InterruptedException {
     try {
       AdminApi admin = cluster.admin();
+      admin.disableAutopilot();
       admin.spreadLeaders(
           admin.groups().stream().map(AdminApi.Group::groupId).sorted().toList(),
           cluster.nodeIds());

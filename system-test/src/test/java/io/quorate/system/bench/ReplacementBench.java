@@ -46,6 +46,7 @@ final class ReplacementBench extends Benchmark {
   void measure() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, GROUPS, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("replacement", options)) {
+      cluster.admin().disableAutopilot();
       Workload large = LoadSpec.workload(Mix.PUTS, (megabytes << 20) / LARGE_BYTES, LARGE_BYTES);
       var _ = TenantLoad.ofDefault(cluster).run(cluster.url(), LoadPlans.filling(large, 4));
       cluster.grow(4);

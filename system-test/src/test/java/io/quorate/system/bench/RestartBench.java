@@ -36,6 +36,7 @@ final class RestartBench extends Benchmark {
   void measure() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, 4, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("restart", options)) {
+      cluster.admin().disableAutopilot();
       print(run(cluster));
     }
   }

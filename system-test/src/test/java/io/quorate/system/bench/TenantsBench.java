@@ -82,6 +82,8 @@ final class TenantsBench extends Benchmark {
     DevCluster.Options options = new DevCluster.Options(groups, Map.of());
     try (DevCluster large = DevCluster.start("many-tenants", options);
         DevCluster small = DevCluster.start("few-tenants", options)) {
+      large.admin().disableAutopilot();
+      small.admin().disableAutopilot();
       fill(large, LIMIT - CREATED_PER_TURN);
       fill(small, FEW);
       try (Side few = new Side(small);

@@ -42,7 +42,7 @@ final class ZonedCluster implements AutoCloseable {
     this.staff = newClient();
     String password = Files.readString(cluster.passwordFile()).strip();
     var _ = staff.auth().login("system", "admin", password);
-    cluster.admin(GATEWAY).send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin(GATEWAY).disableAutopilot();
   }
 
   private QuorateClient newClient() {

@@ -204,7 +204,7 @@ final class RollingUpgradeIT {
         NetworkedCluster.start(NAME, options.withEnvironments(node, options.gatewayEnvironment()));
     admin = cluster.admin("gw1");
     // The checkers need each key to stay in its group.
-    admin.send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    admin.disableAutopilot();
     endpoints = TransactionCalls.endpoints(cluster);
     jobs = new Moves(TransactionCalls.signIn(cluster, "system"));
     owner = TransactionCalls.signIn(cluster, "default", cluster.gatewayIds());

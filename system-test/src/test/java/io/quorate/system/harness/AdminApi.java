@@ -162,6 +162,11 @@ public final class AdminApi {
     }
   }
 
+  /** After five minutes, the autopilot would move busy or large shards to new groups. */
+  public void disableAutopilot() throws IOException {
+    send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+  }
+
   public void snapshot(String groupId, String nodeId) throws IOException {
     String body = Json.object().put("node", nodeId).toString();
     Response answer = send("POST", "/admin/v1/groups/" + groupId + "/snapshots", body);

@@ -39,7 +39,7 @@ final class GroupBackupIT {
   static void start() throws Exception {
     Map<String, String> archive = Map.of("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "1000");
     cluster = DevCluster.start("group-backup", new DevCluster.Options(3, archive).forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     moves = new Moves(cluster.client("system"));
     kv = new KvApi(cluster);
   }

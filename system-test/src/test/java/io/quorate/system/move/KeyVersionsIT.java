@@ -54,7 +54,7 @@ final class KeyVersionsIT {
             "QUORATE_GATEWAY_DIRECT_ACCESS",
             "true");
     cluster = DevCluster.start("key-versions", new DevCluster.Options(2, timers).forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     moves = new Moves(cluster.client("system"));
     owner = cluster.client(TENANT);
     var _ = owner.admin().setVersionRule(TENANT, "config/".getBytes(UTF_8), 4);

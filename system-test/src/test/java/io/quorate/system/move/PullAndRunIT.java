@@ -55,7 +55,7 @@ final class PullAndRunIT {
     cluster =
         DevCluster.start(
             "pull-and-run", new DevCluster.Options(1, 2, Map.of(), false).forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     moves = new Moves(cluster.client("system"));
     client = cluster.client("default");
     kv = client.kv();

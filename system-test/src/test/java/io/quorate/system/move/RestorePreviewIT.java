@@ -46,7 +46,7 @@ final class RestorePreviewIT {
     Map<String, String> archive = Map.of("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "1000");
     cluster =
         DevCluster.start("restore-preview", new DevCluster.Options(2, archive).forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     moves = new Moves(cluster.client("system"));
     owner = cluster.client(TENANT);
     http = new KvApi(cluster);

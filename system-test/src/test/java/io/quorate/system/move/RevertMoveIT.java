@@ -42,7 +42,7 @@ final class RevertMoveIT {
   static void start() throws Exception {
     cluster =
         DevCluster.start("revert-moves", new DevCluster.Options(3, Map.of()).forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     moves = new Moves(cluster.client("system"));
     owner = cluster.client(TENANT);
     http = new KvApi(cluster);

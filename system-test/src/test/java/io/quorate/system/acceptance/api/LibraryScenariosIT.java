@@ -68,7 +68,7 @@ final class LibraryScenariosIT {
   static void start() throws Exception {
     Programs.assume("python3");
     cluster = DevCluster.start("libraries", new DevCluster.Options(2, Map.of()).forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     moves = new Moves(cluster.client("system"));
     owner = cluster.client(TENANT);
     javaDriver = LibraryDriver.java(cluster.data());

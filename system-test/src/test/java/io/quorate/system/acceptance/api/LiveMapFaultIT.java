@@ -46,7 +46,7 @@ final class LiveMapFaultIT {
     cluster =
         DevCluster.start(
             "live-map", new DevCluster.Options(1, 3, Map.of(), false).forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     moves = new Moves(cluster.client("system"));
     owner = cluster.client(TENANT);
   }

@@ -46,7 +46,7 @@ final class FolderChangesIT {
   static void start() throws Exception {
     var options = new DevCluster.Options(1, 2, Map.of(), false);
     cluster = DevCluster.start("folder-changes", options.forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     owner = cluster.client("default");
     var _ = owner.admin().setVersionRule("default", "config/".getBytes(UTF_8), 10);
     cli("role create deploys --write config/ --write ui/ --read ui/ --lock deploy");

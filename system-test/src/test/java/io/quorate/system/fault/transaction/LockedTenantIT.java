@@ -55,7 +55,7 @@ final class LockedTenantIT {
             "locked-tenant",
             new DevCluster.Options(3, Map.of("QUORATE_LIMITS_REQUEST_TIMEOUT_MS", "8000"))
                 .forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     cluster.grow(4);
     moves = new Moves(cluster.client("system"));
     moves.awaitOk(moves.staff().admin().call(new AddMember("g1", "n4", false, false, null)).job());

@@ -94,7 +94,7 @@ final class SlowLinkIT {
     node.put("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "2000");
     cluster =
         NetworkedCluster.start("slow-link", fast.withEnvironments(node, fast.gatewayEnvironment()));
-    cluster.admin("gw1").send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin("gw1").disableAutopilot();
     // Otherwise n1 hands meta to n3 after five minutes, which changes the distances of the cuts.
     cluster.admin("gw1").send("PATCH", "/admin/v1/nodes/n3", "{\"maintenance\":true}").expect(200);
     jobs = new Moves(TransactionCalls.signIn(cluster, "system"));

@@ -100,7 +100,7 @@ final class TransactionFaultIT {
         NetworkedCluster.start(
             "transaction-faults", fast.withEnvironments(node, fast.gatewayEnvironment()));
     admin = cluster.admin("gw1");
-    admin.send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    admin.disableAutopilot();
     endpoints = TransactionCalls.endpoints(cluster);
     moves = new Moves(TransactionCalls.signIn(cluster, "system"));
     owner = TransactionCalls.signIn(cluster, "default");

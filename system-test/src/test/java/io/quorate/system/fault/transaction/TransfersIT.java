@@ -40,7 +40,7 @@ final class TransfersIT {
             "transfers",
             new DevCluster.Options(3, Map.of("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "2000"))
                 .forBusyMachine());
-    cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    cluster.admin().disableAutopilot();
     cluster.admin().makeLeaderOfAllGroups("n1");
     moves = new Moves(cluster.client("system"));
     owner = cluster.client("default");
