@@ -96,7 +96,7 @@ final class ConsumerProjectIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"3.1.12, 4.1", "3.4.5, 4.1", "4.2.1, 4.2"})
+  @CsvSource({"3.1.12, 4.1", "3.4.5, 4.1", "4.0.0, 4.2", "4.2.1, 4.2"})
   void programsRunUnderSpringBoot(String version, String netty) throws Exception {
     Runbook reader = project(SPRING_BOOT.formatted(version));
 
