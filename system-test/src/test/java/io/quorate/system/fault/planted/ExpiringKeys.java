@@ -2,11 +2,13 @@ package io.quorate.system.fault.planted;
 
 import io.quorate.system.checker.watch.WatchJudge;
 import io.quorate.system.fault.planted.agent.Plant;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.RegisterLoad.SignedInGateway;
 import io.quorate.system.workload.expiry.ExpiryLoad;
+import io.quorate.system.workload.expiry.ExpiryRecorder;
 import io.quorate.system.workload.history.Recorder;
 import io.quorate.system.workload.transaction.ListKeys;
 import io.quorate.system.workload.transaction.TransactionRecorder;
@@ -20,7 +22,14 @@ import java.util.Set;
 
 /** Keys with times to live and leases, and watchers of them, while all groups change leaders. */
 final class ExpiringKeys implements Scenario {
-  private static final int OPERATIONS = 300;
+  /**
+   * An ignored keep-alive shows only in a lease that is held for longer than its TTL, which is
+   * about one in three. So the load runs for a number of leases, however fast the requests are.
+   */
+  private static final int LEASES_PER_LEADER = 9;
+
+  /** A clock that is ahead shows only if a key has time left when the new leader starts. */
+  private static final int LEADER_CHANGES = 3;
 
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
@@ -33,12 +42,12 @@ final class ExpiringKeys implements Scenario {
     Findings findings = new Findings();
     try (WatchLoad watchers = new WatchLoad(List.of(endpoint), keys, seed)) {
       ExpiryLoad endings = new ExpiryLoad(List.of(endpoint), keys, seed);
-      Recorder operations = endings.recorder().operations();
       try (endings) {
-        operations.awaitMore(OPERATIONS);
-        // Where a new leader takes time up is part of what is tried.
-        Leaders.everything(cluster, Leaders.follower(cluster, random));
-        operations.awaitMore(OPERATIONS);
+        awaitMoreLeases(endings.recorder());
+        for (int change = 0; change < LEADER_CHANGES; change++) {
+          Leaders.everything(cluster, Leaders.follower(cluster, random));
+          awaitMoreLeases(endings.recorder());
+        }
       }
       endings.awaitEnds(endpoint);
       Contention.awaitAppliedEverywhere(cluster);
@@ -56,5 +65,10 @@ final class ExpiringKeys implements Scenario {
       }
     }
     return findings;
+  }
+
+  private static void awaitMoreLeases(ExpiryRecorder recorder) throws InterruptedException {
+    int wanted = recorder.leases().size() + LEASES_PER_LEADER;
+    Await.until(wanted + " leases", () -> recorder.leases().size(), granted -> granted >= wanted);
   }
 }
