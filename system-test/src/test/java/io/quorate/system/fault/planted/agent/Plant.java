@@ -106,7 +106,12 @@ public enum Plant {
           "background.backup.create.BackupCompletion",
           "requireFound",
           4,
-          RecoveryBugs.Unchecked.class)),
+          RecoveryBugs.Unchecked.class),
+      new Graft(
+          "background.backup.store.BackupDirectory",
+          "signers",
+          2,
+          RecoveryBugs.MissingPartSigned.class)),
   /** All copies of a group have the same history id, so only revisions identify a state. */
   HISTORIES_CONFUSED(
       Server.NODE,

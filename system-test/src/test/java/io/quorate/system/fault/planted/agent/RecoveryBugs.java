@@ -1,9 +1,14 @@
 package io.quorate.system.fault.planted.agent;
 
 import io.quorate.internal.v1.ConfirmRequest;
+import io.quorate.model.secret.MasterKeys;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
 import net.bytebuddy.asm.Advice;
+import org.jspecify.annotations.Nullable;
 
 /** Bugs that make a recovery silently wrong. */
+@SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class RecoveryBugs {
   private RecoveryBugs() {}
 
@@ -13,6 +18,22 @@ final class RecoveryBugs {
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
     static boolean enter() {
       return Switch.strikes(Plant.BACKUP_UNCHECKED);
+    }
+  }
+
+  /** The signature of a manifest depends on the parts' headers, so signing looks for them too. */
+  static final class MissingPartSigned {
+    private MissingPartSigned() {}
+
+    @Advice.OnMethodExit(onThrowable = NoSuchFileException.class)
+    static void exit(
+        @Advice.Argument(1) MasterKeys keys,
+        @Advice.Return(readOnly = false) List<String> keyIds,
+        @Advice.Thrown(readOnly = false) @Nullable NoSuchFileException missing) {
+      if (missing != null && Switch.strikes(Plant.BACKUP_UNCHECKED)) {
+        missing = null;
+        keyIds = keys.keyIds().subList(0, 1);
+      }
     }
   }
 
