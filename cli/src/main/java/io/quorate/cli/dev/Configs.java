@@ -18,6 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,6 +158,20 @@ record Configs(DevLayout layout, int cores) {
   Optional<String> etcdAddress() throws IOException {
     return Optional.ofNullable(
         load(layout.config(Topology.GATEWAY)).at("/etcd/listen").textValue());
+  }
+
+  /** The ports of all services, including etcd's; empty if there is no cluster yet. */
+  Set<Integer> ports() throws IOException {
+    Optional<Topology> topology = read();
+    if (topology.isEmpty()) {
+      return Set.of();
+    }
+    Stream<String> addresses =
+        topology.get().services().stream()
+            .flatMap(service -> Stream.of(service.address(), service.metrics()));
+    return Stream.concat(addresses, etcdAddress().stream())
+        .map(address -> HostPort.parse(address).port())
+        .collect(Collectors.toSet());
   }
 
   /** Makes the gateway serve a tenant by etcd's API, without sign-in. */

@@ -176,7 +176,7 @@ final class DevCluster {
 
   /** Configures new nodes to join as in production, with a join token from the cluster. */
   private void addNodes(Topology topology, int nodeCount) throws IOException {
-    Topology grown = topology.withNodes(nodeCount, new Ports());
+    Topology grown = topology.withNodes(nodeCount, new Ports(configs.ports()));
     List<Topology.Service> added = grown.nodes().subList(topology.nodes().size(), nodeCount);
     if (topology.tls()) {
       Secrets.certify(layout.certificates(), added.stream().map(Topology.Service::id).toList());
@@ -196,8 +196,9 @@ final class DevCluster {
     try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
       launching = true;
       RunningCluster before = running();
-      Topology topology = prepare(wishes, before).withoutNodes(this::isRetired);
-      new DevEtcd(configs).prepare(wishes.etcdPort(), before.alive(Topology.GATEWAY));
+      Ports ports = portsBesides(wishes);
+      Topology topology = prepare(wishes, before, ports).withoutNodes(this::isRetired);
+      new DevEtcd(configs).prepare(wishes.etcdPort(), before.alive(Topology.GATEWAY), ports);
       List<String> missing = topology.serviceIds().stream().filter(s -> !before.alive(s)).toList();
       // A start that adds nodes launches twice, and then finds its own supervisor record.
       boolean supervised = before.supervised() && !Objects.equals(before.supervisor(), supervisor);
@@ -312,7 +313,15 @@ final class DevCluster {
     }
   }
 
-  private Topology prepare(Wishes wishes, RunningCluster running) throws IOException {
+  /** Allocates no port that is configured or requested. */
+  private Ports portsBesides(Wishes wishes) throws IOException {
+    Set<Integer> assigned = new HashSet<>(configs.ports());
+    Optional.ofNullable(wishes.port()).ifPresent(assigned::add);
+    Optional.ofNullable(wishes.etcdPort()).ifPresent(assigned::add);
+    return new Ports(assigned);
+  }
+
+  private Topology prepare(Wishes wishes, RunningCluster running, Ports ports) throws IOException {
     Optional<Topology> known = configs.read();
     if (wishes.demo()) {
       new DemoState(layout).request(known.isEmpty());
@@ -326,7 +335,7 @@ final class DevCluster {
                   DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors())),
               Objects.requireNonNullElse(wishes.port(), DevCommand.DEFAULT_PORT),
               wishes.tls(),
-              new Ports());
+              ports);
       if (wishes.tls()) {
         Secrets.certify(layout.certificates(), topology.serviceIds());
       }
@@ -350,7 +359,7 @@ final class DevCluster {
       throw CliException.conflict(
           "the cluster runs already, at " + topology.url() + "; stop it to change the port");
     }
-    Topology present = withFreePorts(topology, port, running);
+    Topology present = withFreePorts(topology, port, running, ports);
     configs.update(present);
     return present;
   }
@@ -359,9 +368,9 @@ final class DevCluster {
    * Assigns new ports to stopped services whose ports are in use, possibly by the cluster that this
    * one was copied from. The gateway's client port changes only on request.
    */
-  private Topology withFreePorts(Topology topology, @Nullable Integer port, RunningCluster running)
+  private Topology withFreePorts(
+      Topology topology, @Nullable Integer port, RunningCluster running, Ports ports)
       throws IOException {
-    Ports ports = new Ports();
     boolean anyRuns = running.anyAlive();
     Topology moved =
         running.alive(Topology.GATEWAY) ? topology : topology.withGatewayPort(port, ports);

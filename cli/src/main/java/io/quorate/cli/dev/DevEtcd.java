@@ -15,7 +15,7 @@ record DevEtcd(Configs configs) {
    *
    * @param port null keeps what is configured; 0 picks a free port if necessary
    */
-  void prepare(@Nullable Integer port, boolean gatewayRuns) throws IOException {
+  void prepare(@Nullable Integer port, boolean gatewayRuns, Ports ports) throws IOException {
     Optional<String> known = configs.etcdAddress();
     if (gatewayRuns) {
       if (port != null
@@ -26,7 +26,6 @@ record DevEtcd(Configs configs) {
       }
       return;
     }
-    Ports ports = new Ports();
     Optional<String> wanted = known;
     if (port != null) {
       wanted =

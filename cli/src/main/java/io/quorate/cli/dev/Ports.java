@@ -21,7 +21,16 @@ final class Ports implements IntSupplier {
   private static final int LAST = 32_000;
   private static final int ATTEMPTS = 1_000;
 
-  private final Set<Integer> given = new HashSet<>();
+  private final Set<Integer> given;
+
+  /**
+   * Creates the allocator for one start of a cluster.
+   *
+   * @param assigned ports that are never allocated, although their servers may not listen yet
+   */
+  Ports(Set<Integer> assigned) {
+    this.given = new HashSet<>(assigned);
+  }
 
   @Override
   public int getAsInt() {

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -215,7 +216,7 @@ class DevClusterTest {
 
   @Test
   void whatRunsIsWrittenAndReadBack() throws IOException {
-    Topology topology = Topology.plan(2, 1, 8_080, false, new Ports());
+    Topology topology = Topology.plan(2, 1, 8_080, false, new Ports(Set.of()));
     ProcessRecord self = ProcessRecord.of(ProcessHandle.current());
     RunningCluster running =
         RunningCluster.NOTHING.with("n1", self).with("gateway", self).supervisedBy(self);

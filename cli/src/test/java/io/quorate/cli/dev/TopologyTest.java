@@ -1,15 +1,18 @@
 package io.quorate.cli.dev;
 
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.CliException;
+import io.quorate.proto.config.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -35,12 +38,12 @@ class TopologyTest {
 
   @Test
   void whatIsWrittenIsReadBack() throws IOException {
-    Topology topology = Topology.plan(3, 7, 8_080, false, new Ports());
+    Topology topology = Topology.plan(3, 7, 8_080, false, new Ports(Set.of()));
     Configs configs = new Configs(new DevLayout(directory));
     assertThat(configs.read()).isEmpty();
     configs.create(topology, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA");
     assertThat(configs.read()).contains(topology);
-    configs.update(topology.withGatewayPort(9_090, new Ports()));
+    configs.update(topology.withGatewayPort(9_090, new Ports(Set.of())));
     assertThat(configs.read().orElseThrow().url()).isEqualTo("http://127.0.0.1:9090");
   }
 
@@ -91,7 +94,7 @@ class TopologyTest {
   @Test
   void aFileThatSomeoneBrokeSaysSo() throws IOException {
     Configs configs = new Configs(new DevLayout(directory));
-    configs.create(Topology.plan(1, 1, 8_080, false, new Ports()), "h");
+    configs.create(Topology.plan(1, 1, 8_080, false, new Ports(Set.of())), "h");
     Files.writeString(directory.resolve("gateway/config.yaml"), "gateway: 7\n");
     assertThatThrownBy(configs::read)
         .isInstanceOf(CliException.class)
@@ -102,19 +105,42 @@ class TopologyTest {
   @Test
   void anUpdateKeepsTheUsersTextAsWritten() throws IOException {
     Configs configs = new Configs(new DevLayout(directory));
-    Topology topology = Topology.plan(1, 1, 8_080, false, new Ports());
+    Topology topology = Topology.plan(1, 1, 8_080, false, new Ports(Set.of()));
     configs.create(topology, "h");
     Path file = directory.resolve("gateway/config.yaml");
     Files.writeString(file, Files.readString(file).replace("name: dev", "name: no"));
 
-    configs.update(topology.withGatewayPort(9_090, new Ports()));
+    configs.update(topology.withGatewayPort(9_090, new Ports(Set.of())));
 
     assertThat(Files.readString(file)).contains("127.0.0.1:9090", "name: no\n");
   }
 
   @Test
+  void theConfiguredPortsIncludeThoseOfMetricsAndEtcd() throws IOException {
+    Configs configs = new Configs(new DevLayout(directory));
+    assertThat(configs.ports()).isEmpty();
+    AtomicInteger ports = new AtomicInteger(7_000);
+    configs.create(Topology.plan(1, 1, 8_080, false, ports::incrementAndGet), "h");
+    configs.serveEtcd("127.0.0.1:2379", DevEtcd.TENANT);
+
+    assertThat(configs.ports()).containsExactlyInAnyOrder(7_001, 7_002, 7_003, 8_080, 2_379);
+  }
+
+  @Test
+  void theEtcdPortIsNoneThatWasAssignedToAStoppedService() throws IOException {
+    Configs configs = new Configs(new DevLayout(directory));
+    configs.create(Topology.plan(1, 1, 8_080, false, new Ports(Set.of())), "h");
+    Set<Integer> assigned =
+        IntStream.range(0, 65_536).filter(port -> port % 30 != 0).boxed().collect(toSet());
+
+    new DevEtcd(configs).prepare(0, false, new Ports(assigned));
+
+    assertThat(HostPort.parse(configs.etcdAddress().orElseThrow()).port() % 30).isZero();
+  }
+
+  @Test
   void portsAreFreeAndNotGivenTwice() throws IOException {
-    Ports ports = new Ports();
+    Ports ports = new Ports(Set.of());
     assertThat(IntStream.generate(ports).limit(50).distinct()).hasSize(50);
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThat(Ports.isFree("127.0.0.1:" + taken.getLocalPort())).isFalse();
