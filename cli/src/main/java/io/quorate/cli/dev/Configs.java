@@ -166,12 +166,21 @@ record Configs(DevLayout layout, int cores) {
     if (topology.isEmpty()) {
       return Set.of();
     }
-    Stream<String> addresses =
+    Stream<Integer> ports =
         topology.get().services().stream()
-            .flatMap(service -> Stream.of(service.address(), service.metrics()));
-    return Stream.concat(addresses, etcdAddress().stream())
-        .map(address -> HostPort.parse(address).port())
-        .collect(Collectors.toSet());
+            .flatMap(service -> Stream.of(service.address(), service.metrics()))
+            .map(address -> HostPort.parse(address).port());
+    return Stream.concat(ports, etcdPort().stream()).collect(Collectors.toSet());
+  }
+
+  private Optional<Integer> etcdPort() throws IOException {
+    Optional<String> address = etcdAddress();
+    try {
+      return address.map(text -> HostPort.parse(text).port());
+    } catch (ConfigException _) {
+      // An invalid address occupies no port. DevEtcd replaces or rejects it.
+      return Optional.empty();
+    }
   }
 
   /** Makes the gateway serve a tenant by etcd's API, without sign-in. */

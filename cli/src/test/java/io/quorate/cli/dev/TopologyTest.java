@@ -127,6 +127,22 @@ class TopologyTest {
   }
 
   @Test
+  void anInvalidEtcdAddressCanBeReplacedButNotKept() throws IOException {
+    Configs configs = new Configs(new DevLayout(directory));
+    configs.create(Topology.plan(1, 1, 8_080, false, new Ports(Set.of())), "h");
+    configs.serveEtcd("", DevEtcd.TENANT);
+    Ports ports = new Ports(configs.ports());
+    DevEtcd etcd = new DevEtcd(configs);
+
+    assertThatThrownBy(() -> etcd.prepare(null, false, ports))
+        .hasMessageContaining("is not host:port");
+    int port = ports.getAsInt();
+    etcd.prepare(port, false, ports);
+
+    assertThat(configs.etcdAddress()).contains("127.0.0.1:" + port);
+  }
+
+  @Test
   void theEtcdPortIsNoneThatWasAssignedToAStoppedService() throws IOException {
     Configs configs = new Configs(new DevLayout(directory));
     configs.create(Topology.plan(1, 1, 8_080, false, new Ports(Set.of())), "h");
