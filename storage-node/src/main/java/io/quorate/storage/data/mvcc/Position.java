@@ -2,6 +2,7 @@ package io.quorate.storage.data.mvcc;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.bytes.MalformedException;
 
 /**
  * The metadata of a group's state: applied index, revisions, time and checksum. Equal positions on
@@ -48,9 +49,14 @@ public record Position(
   /**
    * Reads what {@link #write} wrote.
    *
-   * @throws IllegalArgumentException when the compact revision is above the revision
+   * @throws MalformedException if the bytes end early, or the compact revision is above the
+   *     revision
    */
   public static Position read(ByteReader in) {
-    return new Position(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+    try {
+      return new Position(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException(String.valueOf(e.getMessage()));
+    }
   }
 }

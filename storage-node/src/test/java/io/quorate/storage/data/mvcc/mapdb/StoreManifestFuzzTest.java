@@ -1,6 +1,7 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.quorate.proto.bytes.ByteWriter;
@@ -35,6 +36,16 @@ class StoreManifestFuzzTest {
                 + "000000000000007b0000000000000003fffffffffffffffb0109010280200b010203040105ac0202"
                 + "fe0f5e2c467299fa5254");
     assertThat(StoreManifest.parse(good)).usingRecursiveComparison().isEqualTo(MANIFEST);
+  }
+
+  @Test
+  void aCompactRevisionAboveTheRevisionIsMalformed() {
+    byte[] content = Arrays.copyOf(good, good.length - Long.BYTES);
+    ByteBuffer.wrap(content).putLong(4 * Long.BYTES, 901);
+
+    assertThatThrownBy(() -> StoreManifest.parse(sealed(content)))
+        .isInstanceOf(MalformedException.class)
+        .hasMessage("compactRevision 901 beyond revision 900");
   }
 
   /** The first byte: 0 damages the file, and others its content under a right checksum. */
