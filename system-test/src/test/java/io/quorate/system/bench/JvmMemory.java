@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * What a JVM holds.
@@ -15,7 +14,6 @@ import java.util.regex.Pattern;
  */
 public record JvmMemory(long residentBytes, long heapBytes) {
   private static final Duration COMMAND = Duration.ofMinutes(2);
-  private static final Pattern USED = Pattern.compile("generation\\s.*used (\\d+)K");
 
   /** Only every fourth full collection of the serial collector leaves no dead objects behind. */
   private static final int COLLECTIONS = 4;
@@ -24,17 +22,14 @@ public record JvmMemory(long residentBytes, long heapBytes) {
   public static JvmMemory of(long pid) throws IOException, InterruptedException {
     // One start of jcmd, which takes longer than a collection, runs all the commands.
     String output = jcmd(pid, "GC.run\nGC.heap_info\n".repeat(COLLECTIONS).strip());
-    long[] used =
-        USED.matcher(output)
-            .results()
-            .mapToLong(match -> Long.parseLong(match.group(1)) << 10)
-            .toArray();
-    if (used.length != 2 * COLLECTIONS) {
-      throw new IOException("the heap of " + pid + " does not have two generations: " + output);
+    List<HeapGeneration> readings = HeapGeneration.parse(output);
+    if (readings.size() != 2 * COLLECTIONS) {
+      throw new IOException("a collection of " + pid + " is missing: " + output);
     }
     long heapBytes = Long.MAX_VALUE;
-    for (int i = 0; i < used.length; i += 2) {
-      heapBytes = Math.min(heapBytes, used[i] + used[i + 1]);
+    for (int i = 0; i < readings.size(); i += 2) {
+      long usedBytes = readings.get(i).usedBytes() + readings.get(i + 1).usedBytes();
+      heapBytes = Math.min(heapBytes, usedBytes);
     }
     return new JvmMemory(ProcessUsage.residentBytes(pid), heapBytes);
   }

@@ -1,12 +1,12 @@
 package io.quorate.system.bench.fleet;
 
+import io.quorate.system.bench.HeapGeneration;
 import io.quorate.system.bench.JvmMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -16,10 +16,6 @@ import java.util.regex.Pattern;
  * @param nativeBytes the resident anonymous memory outside the heap and the compiled code
  */
 record GatewayMemory(long heapBytes, long nativeBytes) {
-  /** A generation in the output of GC.heap_info, with the bounds of its reserved addresses. */
-  private static final Pattern GENERATION =
-      Pattern.compile("generation\\s.*\\[0x(\\p{XDigit}+), 0x\\p{XDigit}+, 0x(\\p{XDigit}+)\\)");
-
   /** A mapping in smaps: its first address, whether it is executable, and its anonymous KiB. */
   private static final Pattern MAPPING =
       Pattern.compile("(?ms)^(\\p{XDigit}+)-\\p{XDigit}+ ..(.). .*?^Anonymous: +(\\d+) kB");
@@ -45,23 +41,17 @@ record GatewayMemory(long heapBytes, long nativeBytes) {
   }
 
   static long nativeBytes(String heapInfo, String mappings) throws IOException {
-    List<MatchResult> generations = GENERATION.matcher(heapInfo).results().toList();
-    if (generations.isEmpty()) {
-      throw new IOException("the heap's addresses are unknown: " + heapInfo);
-    }
+    List<HeapGeneration> generations = HeapGeneration.parse(heapInfo);
     return MAPPING
         .matcher(mappings)
         .results()
         .filter(mapping -> !mapping.group(2).equals("x"))
-        .filter(mapping ->
-            generations.stream().noneMatch(generation -> contains(generation, mapping.group(1))))
+        .filter(mapping -> !isInHeap(Long.parseUnsignedLong(mapping.group(1), 16), generations))
         .mapToLong(mapping -> Long.parseLong(mapping.group(3)) << 10)
         .sum();
   }
 
-  private static boolean contains(MatchResult generation, String address) {
-    long start = Long.parseUnsignedLong(address, 16);
-    return Long.parseLong(generation.group(1), 16) <= start
-        && start < Long.parseLong(generation.group(2), 16);
+  private static boolean isInHeap(long address, List<HeapGeneration> generations) {
+    return generations.stream().anyMatch(generation -> generation.contains(address));
   }
 }

@@ -10,8 +10,8 @@ final class GatewayMemoryTest {
   void nativeMemoryLeavesOutTheHeapTheCompiledCodeAndMappedFiles() throws IOException {
     String heap =
         """
-         def new generation   total 5568K, used 99K [0x00000000f0000000, 0x00000000f0600000, 0x00000000f4000000)
-         tenured generation   total 18432K, used 9000K [0x00000000f4000000, 0x00000000f5200000, 0x0000000100000000)
+        DefNew     total 5568K, used 99K [0x00000000f0000000, 0x00000000f0600000, 0x00000000f4000000)
+        Tenured    total 18432K, used 9000K [0x00000000f4000000, 0x00000000f5200000, 0x0000000100000000)
         """;
     String mappings =
         """
