@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.Await;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
@@ -58,7 +59,10 @@ final class ClusterJoinTest {
             "token",
             () -> false,
             () -> List.of(address));
-    for (int i = 0; i < 40; i++) {
+    join.tick();
+    Await.until(() -> requests.get() > 0);
+
+    for (int i = 0; i < 20; i++) {
       join.tick();
       TimeUnit.MILLISECONDS.sleep(50);
     }
