@@ -5,8 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns an idle server's unused heap to the system, and restores the full size under load. The
- * launcher enables this unless the user sizes the heap. It runs on a daemon thread of its own.
+ * Returns an idle server's unused heap to the system, and restores the full size under sustained
+ * load. The launcher enables this unless the user sizes the heap. It runs on a daemon thread of its
+ * own.
  */
 public final class ElasticHeap {
   private static final Logger LOG = LoggerFactory.getLogger(ElasticHeap.class);

@@ -19,6 +19,12 @@ final class HeapPolicy {
   private static final int MAX_BACKOFF_SECONDS = 600;
 
   /**
+   * A shorter load keeps the small heap. Such a burst often follows a change of leader or of the
+   * machines, when the CPU is contended, and a pause is both longest and most harmful.
+   */
+  private static final int SUSTAINED_SECONDS = 10;
+
+  /**
    * After this much load, a lull is likely to end, and two resizings would slow the next requests.
    */
   private static final int WARM_SECONDS = 30;
@@ -40,6 +46,7 @@ final class HeapPolicy {
   private static final int LONG_PAUSE_BACKOFF_SECONDS = 86_400;
 
   private long busySeconds;
+  private long busySecondsInARow;
   private long idleSeconds;
   private long idleBytes;
   private long secondsSinceShrink;
@@ -63,9 +70,11 @@ final class HeapPolicy {
     idleBytes += allocatedBytes;
     if (allocatedBytes > BUSY_BYTES_PER_SECOND * CHECK_SECONDS) {
       busySeconds += CHECK_SECONDS;
+      busySecondsInARow += CHECK_SECONDS;
       restartIdleTime();
-      return isShrunk ? Step.GROW : Step.KEEP;
+      return isShrunk && busySecondsInARow >= SUSTAINED_SECONDS ? Step.GROW : Step.KEEP;
     }
+    busySecondsInARow = 0;
     if (idleSeconds < (busySeconds < WARM_SECONDS ? IDLE_SECONDS : IDLE_SECONDS_WHEN_WARM)) {
       return Step.KEEP;
     }

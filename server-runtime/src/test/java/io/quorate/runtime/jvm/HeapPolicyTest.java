@@ -25,10 +25,28 @@ final class HeapPolicyTest {
   }
 
   @Test
-  void loadRestoresTheHeapAtOnceAndEachTimeForLonger() {
+  void shortBurstsCauseNoPause() {
+    run(60, IDLE);
+    for (int burst = 0; burst < 5; burst++) {
+      assertThat(run(8, BUSY)).isEmpty();
+      assertThat(run(2, LIGHT)).isEmpty();
+    }
+  }
+
+  @Test
+  void sustainedLoadRestoresTheHeap() {
+    run(60, IDLE);
+    assertThat(run(8, BUSY)).isEmpty();
+    assertThat(run(2, BUSY)).containsExactly(Step.GROW);
+  }
+
+  @Test
+  void theHeapKeepsItsSizeLongerAfterEachShrinking() {
     run(60, IDLE);
     for (int seconds : List.of(60, 120, 240, 480, 600, 600)) {
-      assertThat(run(2, BUSY)).containsExactly(Step.GROW);
+      // A burst that fills the small heap grows it by itself.
+      isShrunk = false;
+      assertThat(run(2, BUSY)).isEmpty();
       assertThat(run(seconds - 2, IDLE)).isEmpty();
       assertThat(run(2, IDLE)).containsExactly(Step.SHRINK);
     }
@@ -72,7 +90,7 @@ final class HeapPolicyTest {
   void aLongPauseStopsShrinkingForADay() {
     run(60, IDLE);
     policy.paused(800);
-    assertThat(run(2, BUSY)).containsExactly(Step.GROW);
+    assertThat(run(10, BUSY)).containsExactly(Step.GROW);
     assertThat(run(86_000, IDLE)).isEmpty();
     assertThat(run(600, IDLE)).containsExactly(Step.SHRINK);
   }
