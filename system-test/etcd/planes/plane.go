@@ -85,11 +85,14 @@ func create(client *clientv3.Client, puts []clientv3.Op) {
 
 // probe is no request of a real plane, so its errors don't count. Its first attempts are short, because a write that
 // went to a dead leader gets no response, and the wait for it would count as the watches' time.
+//
+// Each probe has keys of its own. An earlier probe may still be retrying, and must not overwrite this one for a
+// cache that lists again.
 func (p *plane) probe(number int) {
 	<-p.started
 	var puts []clientv3.Op
 	for _, r := range p.resources {
-		puts = append(puts, clientv3.OpPut(r.prefix+probeName, strconv.Itoa(number)))
+		puts = append(puts, clientv3.OpPut(r.prefix+probePrefix+strconv.Itoa(number), ""))
 	}
 	for start := time.Now(); ; time.Sleep(100 * time.Millisecond) {
 		ctx, cancel := context.WithTimeout(context.Background(), max(time.Second, time.Since(start)/2))

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	probeName   = "probe"
+	probePrefix = "probe-"
 	readTimeout = time.Minute
 )
 
@@ -90,10 +90,10 @@ func (r *resource) store(c *cache, object *mvccpb.KeyValue) {
 		recordWrong("%s was returned for the prefix %s", object.Key, r.prefix)
 	}
 	c.versions[string(object.Key)] = object.Version
-	if name == probeName {
-		number, err := strconv.ParseInt(string(object.Value), 10, 64)
+	if digits, isProbe := strings.CutPrefix(name, probePrefix); isProbe {
+		number, err := strconv.ParseInt(digits, 10, 64)
 		if err != nil {
-			recordWrong("%s has the value %.20q", object.Key, object.Value)
+			recordWrong("%s was never written", object.Key)
 		}
 		c.probe = max(c.probe, number)
 	}
