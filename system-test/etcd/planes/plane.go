@@ -90,9 +90,10 @@ func create(client *clientv3.Client, puts []clientv3.Op) {
 // cache that lists again.
 func (p *plane) probe(number int) {
 	<-p.started
+	digits := strconv.Itoa(number)
 	var puts []clientv3.Op
 	for _, r := range p.resources {
-		puts = append(puts, clientv3.OpPut(r.prefix+probePrefix+strconv.Itoa(number), ""))
+		puts = append(puts, clientv3.OpPut(r.prefix+probePrefix+digits, digits))
 	}
 	for start := time.Now(); ; time.Sleep(100 * time.Millisecond) {
 		ctx, cancel := context.WithTimeout(context.Background(), max(time.Second, time.Since(start)/2))

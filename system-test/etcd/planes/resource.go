@@ -92,8 +92,8 @@ func (r *resource) store(c *cache, object *mvccpb.KeyValue) {
 	c.versions[string(object.Key)] = object.Version
 	if digits, isProbe := strings.CutPrefix(name, probePrefix); isProbe {
 		number, err := strconv.ParseInt(digits, 10, 64)
-		if err != nil {
-			recordWrong("%s was never written", object.Key)
+		if err != nil || string(object.Value) != digits {
+			recordWrong("%s has the value %.20q", object.Key, object.Value)
 		}
 		c.probe = max(c.probe, number)
 	}

@@ -31,7 +31,7 @@ final class Planes implements AutoCloseable {
   /** How long a start may make no progress. */
   private static final Duration STALL = Duration.ofMinutes(1);
 
-  /** No probe repeats the value that an earlier one has left in a store. */
+  /** No probe repeats the keys that an earlier one has left in a store. */
   private static final AtomicLong PROBES = new AtomicLong();
 
   private record Load(Process process, Writer commands, BufferedReader replies) {
