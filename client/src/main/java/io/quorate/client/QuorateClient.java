@@ -5,11 +5,12 @@ import io.quorate.proto.tls.TlsFileException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,7 +246,7 @@ public final class QuorateClient implements AutoCloseable {
       return this;
     }
 
-    public QuorateClient build() {
+    HttpClient httpClient() {
       // HTTP/1.1: parallel calls get connections of their own, and the upgrade costs a round trip.
       HttpClient.Builder http =
           HttpClient.newBuilder()
@@ -260,12 +261,26 @@ public final class QuorateClient implements AutoCloseable {
         }
       } else if (gateways.stream().allMatch(gateway -> gateway.getScheme().equals("http"))) {
         // The default context parses the JDK's trust store, which slows a short program down.
-        http.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
+        http.sslContext(trustingNobody());
       }
+      return http.build();
+    }
+
+    private static SSLContext trustingNobody() {
+      try {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[0], null);
+        return context;
+      } catch (GeneralSecurityException impossible) {
+        throw new IllegalStateException("every JDK has TLS", impossible);
+      }
+    }
+
+    public QuorateClient build() {
       // Token requests carry no access token.
       Transport anonymous =
           new Transport(
-              http.build(),
+              httpClient(),
               new GatewayFailover(gateways),
               new TokenSupplier(tokens, stale -> stale),
               retries,
