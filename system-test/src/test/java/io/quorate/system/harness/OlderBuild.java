@@ -9,8 +9,8 @@ import java.util.Map;
 
 /** Builds of other commits, for comparisons and upgrades. */
 public final class OlderBuild {
-  /** The commit of the last release, which is 0.7.0. */
-  public static final String LAST_RELEASE = "ac59a945";
+  /** The commit of the last release, which is 0.8.0. */
+  public static final String LAST_RELEASE = "8f707c57";
 
   /** The commit of release 0.1.0. */
   public static final String OLDEST_RELEASE = "f94122fc";

@@ -24,7 +24,12 @@ final class ReleasedDownloadsIT extends ReleaseChecks {
 
   @Override
   void assertIsWhole(DevCluster cluster) throws Exception {
-    ReleasedPurgesIT.assertIsWhole(data, cluster, "g1-20270104-a1ba4b-1-h0138f1f0");
+    assertIsWhole(data, cluster, "g1-20270104-a1ba4b-1-h0138f1f0");
+  }
+
+  static void assertIsWhole(ReleaseWithBackups data, DevCluster cluster, String groupBackup)
+      throws Exception {
+    ReleasedPurgesIT.assertIsWhole(data, cluster, groupBackup);
     assertThat(cluster.client("default").kv().ttl("renewed"))
         .as("the key whose TTL was removed")
         .contains(Entry.End.NEVER);
