@@ -313,7 +313,7 @@
                 <data>
                   <src>${project.basedir}/..</src>
                   <!-- The manual and what it links to, as in package/archive.xml. -->
-                  <includes>README.md,SECURITY.md,LICENSE,docs/**,cli/REFERENCE.md,client/DESIGN.md,gateway/DESIGN.md,storage-node/DESIGN.md,storage-node/src/main/java/**/DESIGN.md,system-test/DESIGN.md,deploy/compose/**,deploy/grafana/**,deploy/kubernetes/**,deploy/prometheus/**</includes>
+                  <includes>README.md,CHANGELOG.md,SECURITY.md,LICENSE,docs/**,cli/REFERENCE.md,client/DESIGN.md,gateway/DESIGN.md,storage-node/DESIGN.md,storage-node/src/main/java/**/DESIGN.md,system-test/DESIGN.md,deploy/compose/**,deploy/grafana/**,deploy/kubernetes/**,deploy/prometheus/**</includes>
                   <type>directory</type>
                   <mapper>
                     <type>perm</type>

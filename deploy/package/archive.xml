@@ -30,6 +30,7 @@
       <outputDirectory>doc</outputDirectory>
       <includes>
         <include>README.md</include>
+        <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
         <include>LICENSE</include>
         <include>docs/**</include>

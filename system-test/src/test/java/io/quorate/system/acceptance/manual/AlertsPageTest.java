@@ -32,7 +32,7 @@ final class AlertsPageTest {
           entry("machine_removed|admission_relaxed", "docs/operating/ACCESS.md#remove-a-machine"),
           entry("certificate_.*", "docs/operating/ROTATION.md#renew-certificates"),
           entry("secrets_.*", "docs/operating/ACCESS.md#replace-the-secrets"),
-          entry("long_revisions", "docs/operating/OLD-RELEASES.md#long-revisions"),
+          entry("long_revisions", "CHANGELOG.md#long-revisions"),
           entry("settings_differ", "docs/reference/CLUSTER.md#settings-that-all-nodes-share"),
           entry("settings_rejected", "docs/reference/SETTINGS.md#reload"),
           entry("erasure_overdue", "SECURITY.md#erasure-of-purged-data"),
