@@ -215,7 +215,7 @@ public final class QuorateCli {
    * Builds the parser with only the command that the arguments name, or otherwise with all
    * commands. Reading the annotations of all commands takes longer than most commands run.
    */
-  static CommandLine commandLine(Shell shell, String... args) {
+  public static CommandLine commandLine(Shell shell, String... args) {
     CommandLine commands = new CommandLine(new QuorateCli(), factory(shell));
     if (args.length == 1 && List.of("-h", "--help").contains(args[0])) {
       COMMANDS.forEach(type -> commands.addSubcommand(summary(type)));

@@ -6,7 +6,7 @@ package io.quorate.testreport;
  */
 public final class Suite {
   /**
-   * Released data and programs, permissions, membership, costs, and the tests of the checkers and
+   * Released data and guides, permissions, membership, costs, and the tests of the checkers and
    * scripts. Every CI run includes it.
    */
   public static final String BASE = "base";

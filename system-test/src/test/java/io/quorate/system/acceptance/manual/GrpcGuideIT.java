@@ -6,7 +6,6 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Programs;
 import io.quorate.testreport.LongTest;
 import java.nio.file.Files;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -24,10 +23,9 @@ final class GrpcGuideIT {
     try (DevCluster cluster = DevCluster.start("grpc-guide", options)) {
       Runbook guide = new Runbook(cluster, "docs/using/GRPC.md");
       assertThat(guide.sections()).containsExactly(GATEWAY, STUBS, NODE);
-      for (String folder : List.of("docs", "proto")) {
-        Files.createSymbolicLink(
-            guide.directory().resolve(folder), cluster.distribution().root().resolve(folder));
-      }
+      Files.createSymbolicLink(guide.directory().resolve("docs"), Manual.file("docs"));
+      Files.createSymbolicLink(
+          guide.directory().resolve("proto"), cluster.distribution().root().resolve("proto"));
       guide.checkPrints();
       // The test starts both clusters by this command, on free ports.
       guide.instead("quorate dev --detach", started -> {});

@@ -103,8 +103,7 @@ final class JobQueueIT {
 
   /** Starts a worker, and returns the file of its output. */
   private Path start(Duration perJob) throws IOException, InterruptedException {
-    String recipe =
-        Files.readString(cluster.distribution().root().resolve("docs/examples/job_queue.py"));
+    String recipe = Files.readString(Manual.file("docs/examples/job_queue.py"));
     Path log = Files.createTempFile(directory, "worker", ".log");
     String program = recipe + OBSERVED.formatted(perJob.toMillis() / 1e3);
     ProcessBuilder worker =

@@ -2,7 +2,6 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.harness.Distribution;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -24,7 +23,7 @@ record ManualPage(String text) {
 
   /** Reads a page by its path in the repository. */
   static ManualPage read(String path) throws IOException {
-    return new ManualPage(Files.readString(Distribution.find().root().resolve(path)));
+    return new ManualPage(Files.readString(Manual.file(path)));
   }
 
   ManualPage section(String heading) {

@@ -69,8 +69,8 @@ public final class Runbook implements AutoCloseable {
     this.cluster = cluster;
     Path root = cluster.distribution().root();
     for (String page : pages) {
-      this.pages.add(root.resolve(page));
-      lines.addAll(Files.readAllLines(root.resolve(page)));
+      this.pages.add(Manual.file(page));
+      lines.addAll(Files.readAllLines(Manual.file(page)));
     }
     directory = Files.createTempDirectory(cluster.data(), "reader");
     Files.createSymbolicLink(directory.resolve("quorate"), root.resolve("quorate"));

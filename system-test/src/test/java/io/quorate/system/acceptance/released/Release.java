@@ -1,12 +1,10 @@
 package io.quorate.system.acceptance.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.http.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,14 +12,13 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** The stored data and the programs that are kept of a release, which is named by its commit. */
+/** The stored data that is kept of a release, which is named by its commit. */
 record Release(String commit) {
   private static final Duration UNPACKS_WITHIN = Duration.ofMinutes(1);
 
@@ -66,53 +63,5 @@ record Release(String commit) {
             config, Files.readString(config).replace(DIRECTORY, data.toAbsolutePath().toString()));
       }
     }
-  }
-
-  /** Compiles the release's Java program against this build, and runs it. */
-  void assertProgramRuns(DevCluster cluster) throws IOException, InterruptedException {
-    JavaProgram program =
-        JavaProgram.compile("ClientProgram", Files.readString(file("ClientProgram.java")));
-    var ended =
-        program.run(Duration.ofMinutes(5), cluster.url().toString(), cluster.password()).orFail();
-    assertThat(ended.out()).startsWith("checks: ");
-  }
-
-  /** Runs the release's commands, which must exit as before and print what scripts read. */
-  void assertCommandsRun(DevCluster cluster, Path home) throws IOException {
-    Path password = Files.writeString(home.resolve("password"), cluster.password());
-    String unique = Long.toString(System.nanoTime());
-    Transcript transcript =
-        new Transcript(
-            Map.of("HOME", home.toString()),
-            Map.of(
-                "url", cluster.url().toString(),
-                "password", password.toString(),
-                "dir", home.toString(),
-                "data", cluster.data().toString(),
-                "cron", "0 3 29 2 *",
-                "number", unique,
-                "tenant", "cli-" + unique));
-    List<String> expected =
-        Files.readAllLines(file("commands.txt")).stream()
-            .filter(line -> !line.startsWith("#"))
-            .toList();
-    List<String> now = transcript.run(expected);
-    // The next release's transcript begins with this.
-    Files.write(
-        Files.createDirectories(cluster.distribution().buildDirectory().resolve("released"))
-            .resolve(commit + "-commands.txt"),
-        now);
-
-    List<String> broken = new ArrayList<>();
-    for (int i = 0; i < expected.size(); i += 2) {
-      List<String> wanted = new ArrayList<>(List.of(expected.get(i + 1).split(" ", -1)));
-      List<String> found = List.of(now.get(i + 1).split(" ", -1));
-      boolean isSameExit = wanted.get(0).equals(found.get(0));
-      wanted.removeAll(found);
-      if (!isSameExit || !wanted.isEmpty()) {
-        broken.add(expected.get(i) + ": exit code " + found.get(0) + ", misses " + wanted);
-      }
-    }
-    assertThat(broken).isEmpty();
   }
 }

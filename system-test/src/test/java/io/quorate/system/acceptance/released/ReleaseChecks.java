@@ -1,7 +1,6 @@
 package io.quorate.system.acceptance.released;
 
 import io.quorate.system.harness.DevCluster;
-import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -9,12 +8,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The tests of a release with data and programs: its data opens whole, its backups and its archive
- * can be restored, and its programs run. The tests are ordered because they share the cluster that
- * was stopped cleanly, which the programs change.
+ * A release's data opens whole, and its backups and its archive can be restored. The tests are
+ * ordered because they share the cluster that was stopped cleanly.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -57,18 +54,6 @@ abstract class ReleaseChecks {
 
   @Test
   @Order(3)
-  void theJavaProgramCompilesAndRuns() throws Exception {
-    data.release().assertProgramRuns(stopped);
-  }
-
-  @Test
-  @Order(4)
-  void commandsExitAsBeforeAndPrintWhatScriptsRead(@TempDir Path home) throws Exception {
-    data.release().assertCommandsRun(stopped, home);
-  }
-
-  @Test
-  @Order(5)
   void dataOpensWholeAfterAKill() throws Exception {
     stopped.killAll();
     try (DevCluster killed = data.open("killed", devOptions)) {

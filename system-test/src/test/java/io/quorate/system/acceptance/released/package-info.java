@@ -1,4 +1,4 @@
-/** Compatibility with the stored data and the client programs of earlier releases. */
+/** Compatibility with the stored data of earlier releases. */
 @NullMarked
 package io.quorate.system.acceptance.released;
 
