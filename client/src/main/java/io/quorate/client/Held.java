@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.queue.QueueName;
@@ -60,11 +61,13 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
   }
 
   /**
-   * Releases the lock or leadership, and revokes its lease unless the caller supplied that. Does
-   * nothing if the lease was lost.
+   * Releases the lock or leadership, and revokes its lease unless the caller supplied that. A
+   * second call does nothing.
    *
-   * @throws QuorateException if the server did not confirm the release; it is then released when
-   *     its lease expires
+   * @throws QuorateException with {@link ErrorCode#LEASE_NOT_FOUND} or {@link
+   *     ErrorCode#LOCK_NOT_HELD} if it was lost, so that the guarded block does not succeed; with
+   *     another code if the server did not confirm the release, which then happens when the lease
+   *     expires
    */
   @Override
   public abstract void close();

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A lease that is renewed after each third of its TTL, until it is closed or lost.
@@ -38,6 +39,7 @@ public final class Lease implements AutoCloseable {
   private volatile long aliveSinceNanos;
 
   private final StepInFlight nextRenewal = new StepInFlight();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /**
    * Starts renewing a granted lease.
@@ -139,23 +141,28 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes its keys. Does nothing if the lease was lost.
+   * Revokes the lease, which deletes its keys. A second call does nothing.
    *
-   * @throws QuorateException if the server did not confirm the revocation; the lease then expires
-   *     after its TTL
+   * @throws QuorateException with {@link ErrorCode#LEASE_NOT_FOUND} if the lease was lost, so that
+   *     a block that relied on it does not succeed; with another code if the server did not confirm
+   *     the revocation, and the lease then expires after its TTL
    */
   @Override
   public void close() {
-    nextRenewal.cancel();
-    if (isLost()) {
-      return;
-    }
-    try {
-      var _ = Blocking.write(leases.revoke(id));
-    } catch (QuorateException e) {
-      if (e.code() != ErrorCode.LEASE_NOT_FOUND) {
-        throw e;
+    if (isClosed.compareAndSet(false, true)) {
+      try {
+        requireAlive();
+      } finally {
+        nextRenewal.cancel();
       }
+      var _ = Blocking.write(leases.revoke(id));
+    }
+  }
+
+  void requireAlive() {
+    if (isLost()) {
+      QuorateException why = lost.join();
+      throw ErrorCode.LEASE_NOT_FOUND.error("the lease was lost: " + why.detail(), why);
     }
   }
 }

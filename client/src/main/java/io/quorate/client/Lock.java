@@ -2,11 +2,13 @@ package io.quorate.client;
 
 import io.quorate.proto.queue.QueueName;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lock that is held. */
 public final class Lock extends Held {
 
   private final boolean ownsLease;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
 
   Lock(QueueCalls calls, QueueName queue, Lease lease, boolean ownsLease, long fencingToken) {
     super(calls, queue, lease, fencingToken);
@@ -21,7 +23,8 @@ public final class Lock extends Held {
   public void close() {
     if (ownsLease) {
       lease().close();
-    } else if (!isLost()) {
+    } else if (isClosed.compareAndSet(false, true)) {
+      lease().requireAlive();
       calls.leave(queue, lease());
     }
   }

@@ -113,15 +113,9 @@ record QueueCalls(Transport transport, QueueName.Kind kind) {
     }
   }
 
-  /** Leaves the queue; does nothing if the lease is not in it. */
+  /** Leaves the queue, and fails if the lease is not in it. */
   void leave(QueueName name, Lease lease) {
-    try {
-      var _ = send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), Duration.ZERO);
-    } catch (QuorateException e) {
-      if (e.code() != ErrorCode.LOCK_NOT_HELD && e.code() != ErrorCode.NOT_A_CANDIDATE) {
-        throw e;
-      }
-    }
+    var _ = send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), Duration.ZERO);
   }
 
   /** Cleans up after a failure; an error of the cleanup is added to it as suppressed. */

@@ -100,10 +100,9 @@ class LeasesTest {
     try (SilentServer silent = new SilentServer("")) {
       Duration ttl = Duration.ofMinutes(1);
       AsyncLeases leases = silent.client().build().async().leases();
-      try (Lease lease = new Lease(leases, 7312, ttl, System.nanoTime() - ttl.toNanos())) {
-        assertThat(lease.isLost()).isTrue();
-        assertThat(lease.onLost().toCompletableFuture()).isDone();
-      }
+      Lease lease = new Lease(leases, 7312, ttl, System.nanoTime() - ttl.toNanos());
+      assertThat(lease.isLost()).isTrue();
+      assertThat(lease.onLost().toCompletableFuture()).isDone();
     }
   }
 
@@ -121,11 +120,11 @@ class LeasesTest {
     AsyncLeases leases = server.client().build().async().leases();
     // The first renewal is almost due.
     long grantedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(19_900);
-    try (Lease lease = new Lease(leases, 7312, Duration.ofMinutes(1), grantedNanos)) {
-      QuorateException why = lease.onLost().toCompletableFuture().get(60, TimeUnit.SECONDS);
-      assertThat(why.code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
-      assertThat(lease.isLost()).isTrue();
-    }
+    Lease lease = new Lease(leases, 7312, Duration.ofMinutes(1), grantedNanos);
+    QuorateException why = lease.onLost().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    assertThat(why.code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+    assertThat(lease.isLost()).isTrue();
+    assertThat(RetryTest.failure(lease::close)).hasCause(why);
     assertThat(asked()).as("nothing to revoke").doesNotContain("DELETE /v1/leases/7312");
   }
 
@@ -148,7 +147,7 @@ class LeasesTest {
     Lease lease = new Lease(asyncLeases(), 7312, Duration.ofMillis(150), System.nanoTime());
     QuorateException why = lease.onLost().toCompletableFuture().get(60, TimeUnit.SECONDS);
     assertThat(why.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-    lease.close();
+    assertThat(RetryTest.failure(lease::close).code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
   }
 
   private Lease holdAfterASlowGrant() {

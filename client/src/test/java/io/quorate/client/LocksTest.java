@@ -128,6 +128,27 @@ class LocksTest {
   }
 
   @Test
+  void closingALockOrATermThatWasLostFailsOnce() {
+    server.then(201, GRANTED).then(200, TAKEN).then(201, GRANTED).then(200, TAKEN);
+    Held lock = client().locks().lock("deploy", TTL);
+    Held term = client().elections().campaign("s", new byte[0], TTL);
+    for (Held held : List.of(lock, term)) {
+      server.thenProblem(404, "lease_not_found");
+      assertThat(RetryTest.failure(held::close).code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+      held.close();
+    }
+  }
+
+  @Test
+  void closingALockThatAnotherClientHasReleasedFails() {
+    server.then(201, GRANTED).then(200, TAKEN).thenProblem(404, "lock_not_held").then(204, "");
+    try (Lease lease = client().leases().hold(TTL)) {
+      Lock lock = client().locks().tryLock("deploy", lease, Duration.ZERO).orElseThrow();
+      assertThat(RetryTest.failure(lock::close).code()).isEqualTo(ErrorCode.LOCK_NOT_HELD);
+    }
+  }
+
+  @Test
   void aQueueIsItsHolderAndThoseWhoWait() {
     server
         .then(

@@ -6,6 +6,7 @@ import io.quorate.client.LiveMap;
 import io.quorate.client.Lock;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Transaction;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -99,7 +100,14 @@ final class JavaScenarioDriver {
   private String close() {
     map.close();
     if (lock != null) {
-      lock.close();
+      try {
+        lock.close();
+      } catch (QuorateException e) {
+        // Some scenarios take the lock away.
+        if (e.code() != ErrorCode.LEASE_NOT_FOUND) {
+          throw e;
+        }
+      }
       lock = null;
     }
     client.close();
