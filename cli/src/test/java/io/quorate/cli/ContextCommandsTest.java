@@ -89,13 +89,58 @@ class ContextCommandsTest {
     assertThat(forced.err()).contains("system has no keys", gateway.url() + " --tenant default");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"TOKEN", "ISSUER_TOKEN_FILE", "URL", "TENANT", "CONTEXT"})
+  void anEmptyVariableDoesNotSelectTheCurrentContext(String name) {
+    login("default");
+    Cli.Result result = cli.with("QUORATE_" + name, "").run("kv", "put", "k", "v");
+    assertThat(result.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(result.err()).contains("QUORATE_" + name + " is empty");
+    assertThat(gateway.store().size()).isZero();
+  }
+
   @Test
-  void anEmptyTokenIsNotSilentlyReplacedByASignIn() {
+  void aCredentialGoesOnlyToItsOwnGateway() throws IOException {
+    login("default");
+    try (FakeGateway other = new FakeGateway()) {
+      assertThat(cli.run("whoami", "--url", other.url()).code()).isEqualTo(ExitCode.NOT_ALLOWED);
+      assertThat(cli.with("QUORATE_URL", other.url()).run("whoami").err())
+          .contains("quorate login " + other.url());
+      assertThat(Cli.signedIn(home, gateway).run("whoami", "--url", other.url()).err())
+          .contains("QUORATE_TOKEN is for the gateway in QUORATE_URL");
+      assertThat(other.requests()).isEmpty();
+      assertThat(
+              cli.run("whoami", "--url", other.url(), "--context", contextName("default")).code())
+          .isZero();
+    }
+  }
+
+  @Test
+  void aCommandRunsOnlyInTheNamedTenant() {
+    login("default");
+    for (Cli each : List.of(cli, Cli.signedIn(home, gateway))) {
+      Cli.Result put = each.with("QUORATE_TENANT", "staging").run("kv", "put", "k", "v");
+      assertThat(put.code()).isEqualTo(ExitCode.NOT_ALLOWED);
+      assertThat(put.err()).contains("staging", "tenant default");
+      assertThat(gateway.store().size()).isZero();
+      assertThat(each.with("QUORATE_TENANT", "default").run("whoami").code()).isZero();
+    }
+  }
+
+  @Test
+  void aTokenMustBeOfTheNamedContextsTenant() {
+    login("staging");
+    cli.with("QUORATE_TOKEN", "token-default");
+    assertThat(cli.run("kv", "put", "k", "v", "--context", contextName("staging")).err())
+        .contains("the token is for tenant default, not for staging");
+    assertThat(gateway.store().size()).isZero();
+  }
+
+  @Test
+  void aCommandForOperatorsIgnoresTheTenantOfTheEnvironment() {
+    gateway.staff("GET /admin/v1/groups", "{\"items\":[]}");
     login("system");
-    assertThat(cli.run("whoami").err()).isEmpty();
-    Cli.Result result = cli.with("QUORATE_TOKEN", "").run("whoami");
-    assertThat(result.code()).isZero();
-    assertThat(result.err()).contains("QUORATE_TOKEN is empty", "of tenant system");
+    assertThat(cli.with("QUORATE_TENANT", "staging").run("cluster", "groups").code()).isZero();
   }
 
   @Test

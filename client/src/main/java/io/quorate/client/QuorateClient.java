@@ -140,6 +140,7 @@ public final class QuorateClient implements AutoCloseable {
     private @Nullable Path ca;
     private @Nullable Path issuerTokenFile;
     private String issuerTenant = "";
+    private @Nullable String requiredTenant;
 
     private Builder(List<URI> gateways) {
       if (gateways.isEmpty()) {
@@ -178,6 +179,15 @@ public final class QuorateClient implements AutoCloseable {
       }
       issuerTokenFile = file.toAbsolutePath();
       issuerTenant = tenant;
+      return this;
+    }
+
+    /**
+     * Fails every call with PERMISSION_DENIED unless the {@link #tokens} are of this tenant. The
+     * check costs one request for each token.
+     */
+    public Builder requireTenant(String tenant) {
+      requiredTenant = tenant;
       return this;
     }
 
@@ -289,6 +299,9 @@ public final class QuorateClient implements AutoCloseable {
               userAgent,
               null);
       Transport gateway = anonymous.withCredentials(credentials(new Auth(anonymous)));
+      if (requiredTenant != null && issuerTokenFile == null) {
+        gateway = gateway.withCredentials(new TenantCheck(gateway, requiredTenant));
+      }
       return new QuorateClient(isDirect ? Direct.addTo(gateway, nodeTls, nodeTimeouts) : gateway);
     }
 

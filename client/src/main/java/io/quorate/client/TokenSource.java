@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The source of a client's access tokens. Implementations are thread-safe. */
-sealed interface TokenSource permits TokenSupplier, ExchangedTokens {
+sealed interface TokenSource permits TokenSupplier, ExchangedTokens, TenantCheck {
   /** The tokens for a request that is sent now; fails with UNAUTHENTICATED if there are none. */
   CompletableFuture<Tokens> current();
 

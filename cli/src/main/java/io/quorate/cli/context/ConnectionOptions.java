@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
  *
  * <p>An option overrides the environment, which overrides the current context. Tokens come from the
  * context, {@code QUORATE_TOKEN} or {@code QUORATE_ISSUER_TOKEN_FILE}, never from the command line,
- * which others can see.
+ * which others can see. A command fails instead of sending a credential to another gateway than its
+ * own, or running in another tenant than the named one.
  */
 public final class ConnectionOptions {
   /** The kind of user that a command needs, which determines the context it uses. */
@@ -48,14 +49,16 @@ public final class ConnectionOptions {
           "The context to use (default: $QUORATE_CONTEXT, or the current one). If you are signed in"
               + " to both the tenant system and one other tenant of the current gateway, commands"
               + " for operators use the former, and commands for keys the latter. With this option,"
-              + " $QUORATE_URL, $QUORATE_CA and $QUORATE_ISSUER_TOKEN_FILE are ignored; so is"
-              + " $QUORATE_TOKEN if $QUORATE_URL is set.")
+              + " $QUORATE_URL, $QUORATE_CA, $QUORATE_TENANT and $QUORATE_ISSUER_TOKEN_FILE are"
+              + " ignored; so is $QUORATE_TOKEN if $QUORATE_URL is set.")
   @Nullable String context;
 
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "The gateway's URL (default: $QUORATE_URL, or the context's).")
+      description =
+          "The gateway's URL (default: $QUORATE_URL, or the context's). A context's credential goes"
+              + " to another URL than its own only if you give both this option and --context.")
   @Nullable String url;
 
   @Option(
@@ -109,12 +112,6 @@ public final class ConnectionOptions {
         + (ca == null ? "" : " --ca " + Shell.quoted(ca));
   }
 
-  /** Normalizes a URL: adds a missing scheme, and strips a web UI path copied from a browser. */
-  static String address(String given) {
-    String url = given.contains("://") ? given : "http://" + given;
-    return url.replaceFirst("(?<!/)/ui([/?#].*)?$", "");
-  }
-
   /** Warns if the environment makes commands use another context than the new current one. */
   static void warnIfOverridden(Shell shell, String current) {
     String name = shell.variable("QUORATE_CONTEXT").orElse(current);
@@ -124,83 +121,109 @@ public final class ConnectionOptions {
   }
 
   public Connection open(Shell shell, Audience audience) {
-    Optional<String> address =
-        Optional.ofNullable(url)
-            .or(() -> variable(shell, "QUORATE_URL"))
-            .map(ConnectionOptions::address);
+    Optional<String> ofVariables = variable(shell, "QUORATE_URL").map(GatewayUrl::of);
+    Optional<String> address = Optional.ofNullable(url).map(GatewayUrl::of).or(() -> ofVariables);
     // If QUORATE_URL is set, QUORATE_TOKEN is for that cluster, so --context overrides both.
     boolean isOfAnother = context != null && shell.variable("QUORATE_URL").isPresent();
-    Optional<String> token = isOfAnother ? Optional.empty() : shell.variable("QUORATE_TOKEN");
-    Optional<String> caFile = Optional.ofNullable(ca).or(() -> variable(shell, "QUORATE_CA"));
-    Optional<String> tokenFile = variable(shell, "QUORATE_ISSUER_TOKEN_FILE");
-    if (tokenFile.isPresent() && token.isEmpty()) {
-      if (address.isPresent()) {
-        return openByVariable(
-            shell, tokenFile.get(), "default", address.get(), caFile.orElse(null));
-      }
-      Context chosen =
-          choose(shell, audience)
-              .orElseThrow(
-                  () -> CliException.usage("QUORATE_ISSUER_TOKEN_FILE needs QUORATE_URL or --url"));
-      return openByVariable(
-          shell, tokenFile.get(), chosen.tenant(), chosen.url(), caFile.orElse(chosen.ca()));
+    Optional<String> token = isOfAnother ? Optional.empty() : selector(shell, "QUORATE_TOKEN");
+    Optional<String> tokenFile =
+        token.isPresent() ? Optional.empty() : variable(shell, "QUORATE_ISSUER_TOKEN_FILE");
+    if (token.isEmpty() && tokenFile.isEmpty()) {
+      return openContext(shell, audience, address);
     }
-    if (token.isPresent() && address.isPresent()) {
-      String tenant = shell.variable("QUORATE_TENANT").orElse("token");
-      identity = "the token in QUORATE_TOKEN";
-      QuorateClient client =
-          build(
-              address.get(), caFile.orElse(null), TokenStore.of(Tokens.of(token.get())), timeout());
-      ApiKeyWarning.check(shell, client, token.get());
-      return new Connection(client, tenant + "@" + address.get(), caFile.orElse(null));
+    String source = token.isPresent() ? "QUORATE_TOKEN" : "QUORATE_ISSUER_TOKEN_FILE";
+    Optional<Context> chosen =
+        address.isPresent() && context == null ? Optional.empty() : choose(shell, audience);
+    String server =
+        address
+            .or(() -> chosen.map(Context::url))
+            .orElseThrow(() -> CliException.usage(source + " needs QUORATE_URL or --url"));
+    UsageChecks.check(
+        ofVariables.isEmpty() || GatewayUrl.isSame(server, ofVariables.get()),
+        "%s is for the gateway in QUORATE_URL, not for %s; change that variable instead of giving --url"
+            .formatted(source, server));
+    String trusted = trusted(shell, chosen);
+    Optional<String> named =
+        context == null ? variable(shell, "QUORATE_TENANT") : chosen.map(Context::tenant);
+    String tenant =
+        named.or(() -> chosen.map(Context::tenant)).orElse(token.isPresent() ? "token" : "default");
+    if (tokenFile.isPresent()) {
+      identity = "the token in QUORATE_ISSUER_TOKEN_FILE, for tenant " + tenant;
+      usesTokenFileVariable = true;
+      QuorateClient client = build(server, trusted, byFile(tokenFile.get(), tenant), timeout());
+      return new Connection(client, tenant + "@" + server, trusted);
     }
-    ContextFile file = new ContextFile(shell.configDirectory());
-    Context chosen =
-        choose(shell, audience)
-            .orElseThrow(() -> notSignedIn(address.orElse("http://127.0.0.1:8080")));
-    identity =
-        token.isPresent()
-            ? "the token in QUORATE_TOKEN"
-            : "user %s of tenant %s (context %s)"
-                .formatted(chosen.username(), chosen.tenant(), chosen.name());
-    signedIn = token.isPresent() || address.isPresent() ? null : chosen;
-    withoutKeys = audience == Audience.DATA && chosen.staff() ? signedIn : null;
-    if (context == null && "".equals(shell.env().get("QUORATE_TOKEN"))) {
-      // A script may empty the variable on purpose, but more often its key file is empty.
-      shell.say("warning: QUORATE_TOKEN is empty, so this command runs as " + identity);
-    }
-    TokenStore tokens =
-        token
-            .map(given -> TokenStore.of(Tokens.of(given)))
-            .orElseGet(() -> new ContextTokens(file, chosen, shell::say));
-    String server = address.orElse(chosen.url());
-    String trusted = caFile.orElse(chosen.ca());
+    identity = "the token in QUORATE_TOKEN";
+    TokenStore tokens = TokenStore.of(Tokens.of(token.orElseThrow()));
+    boolean checksTenant = named.isPresent() && audience != Audience.STAFF;
     QuorateClient client =
-        token.isEmpty() && chosen.issuerTokenFile() != null
+        build(
+            server,
+            trusted,
+            builder -> (checksTenant ? builder.requireTenant(tenant) : builder).tokens(tokens),
+            timeout());
+    ApiKeyWarning.check(shell, client, token.orElseThrow());
+    return new Connection(client, tenant + "@" + server, trusted);
+  }
+
+  private Connection openContext(Shell shell, Audience audience, Optional<String> address) {
+    Optional<Context> found = choose(shell, audience);
+    Context chosen = found.orElseThrow(() -> notSignedIn(address.orElse("http://127.0.0.1:8080")));
+    String server = address.orElse(chosen.url());
+    if (context == null && address.isPresent() && !GatewayUrl.isSame(server, chosen.url())) {
+      throw new CliException(
+          ExitCode.NOT_ALLOWED,
+          "context %s is signed in at %s, not at %s; choose another with --context, or sign in with: quorate login %3$s"
+              .formatted(chosen.name(), chosen.url(), server));
+    }
+    String tenant = variable(shell, "QUORATE_TENANT").orElse(chosen.tenant());
+    // A command for operators names the tenant that it changes.
+    if (!tenant.equals(chosen.tenant()) && !(audience == Audience.STAFF && chosen.staff())) {
+      throw new CliException(
+          ExitCode.NOT_ALLOWED,
+          "QUORATE_TENANT is %s, but context %s is for tenant %s; choose a context with --context, or unset the variable"
+              .formatted(tenant, chosen.name(), chosen.tenant()));
+    }
+    identity =
+        "user %s of tenant %s (context %s)"
+            .formatted(chosen.username(), chosen.tenant(), chosen.name());
+    signedIn = chosen;
+    withoutKeys = audience == Audience.DATA && chosen.staff() ? chosen : null;
+    String trusted = trusted(shell, found);
+    ContextFile file = new ContextFile(shell.configDirectory());
+    QuorateClient client =
+        chosen.issuerTokenFile() != null
             ? build(server, trusted, byFile(chosen.issuerTokenFile(), chosen.tenant()), timeout())
-            : build(server, trusted, tokens, timeout());
-    ApiKeyWarning.check(shell, client, token.orElse(chosen.refreshToken()));
+            : build(server, trusted, new ContextTokens(file, chosen, shell::say), timeout());
+    ApiKeyWarning.check(shell, client, chosen.refreshToken());
     return new Connection(client, chosen.tenant() + "@" + server, trusted);
   }
 
-  private Connection openByVariable(
-      Shell shell, String tokenFile, String defaultTenant, String server, @Nullable String caFile) {
-    String tenant = shell.variable("QUORATE_TENANT").orElse(defaultTenant);
-    identity = "the token in QUORATE_ISSUER_TOKEN_FILE, for tenant " + tenant;
-    usesTokenFileVariable = true;
-    QuorateClient client = build(server, caFile, byFile(tokenFile, tenant), timeout());
-    return new Connection(client, tenant + "@" + server, caFile);
+  private @Nullable String trusted(Shell shell, Optional<Context> chosen) {
+    return Optional.ofNullable(ca)
+        .or(() -> shell.variable("QUORATE_CA").filter(_ -> context == null))
+        .or(() -> chosen.map(Context::ca))
+        .orElse(null);
   }
 
-  /** Reads a variable, unless --context is given: the variable may be for another cluster. */
+  /** Reads a selector, unless --context is given: the variable may be for another cluster. */
   private Optional<String> variable(Shell shell, String name) {
-    return context == null ? shell.variable(name) : Optional.empty();
+    return context == null ? selector(shell, name) : Optional.empty();
+  }
+
+  /**
+   * Reads a variable that selects a gateway, a tenant or a credential. An empty one comes from a
+   * script whose own file or variable is missing, and the default may be a production cluster.
+   */
+  static Optional<String> selector(Shell shell, String name) {
+    UsageChecks.check(!"".equals(shell.env().get(name)), name + " is empty; set it, or unset it");
+    return shell.variable(name);
   }
 
   private Optional<Context> choose(Shell shell, Audience audience) {
     Contexts contexts = new ContextFile(shell.configDirectory()).read();
     Optional<String> name =
-        Optional.ofNullable(context).or(() -> shell.variable("QUORATE_CONTEXT"));
+        Optional.ofNullable(context).or(() -> selector(shell, "QUORATE_CONTEXT"));
     if (name.isPresent()) {
       return Optional.of(contexts.require(name.get(), ExitCode.USAGE));
     }

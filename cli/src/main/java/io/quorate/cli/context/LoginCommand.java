@@ -1,5 +1,7 @@
 package io.quorate.cli.context;
 
+import static io.quorate.cli.context.ConnectionOptions.selector;
+
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
@@ -53,7 +55,9 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
   @Parameters(
       arity = "0..1",
       paramLabel = "URL",
-      description = "The gateway's URL (default: $QUORATE_URL, or http://127.0.0.1:8080).")
+      description =
+          "The gateway's URL (default: $QUORATE_URL, or http://127.0.0.1:8080). Without a scheme, it"
+              + " is https://, or http:// for a loopback address.")
   @Nullable String url;
 
   @Option(
@@ -120,11 +124,10 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
   public Integer call() throws IOException, InterruptedException {
     checkOptions();
     String server =
-        ConnectionOptions.address(
-            Objects.requireNonNullElse(
-                url, shell.variable("QUORATE_URL").orElse("http://127.0.0.1:8080")));
+        GatewayUrl.of(
+            url != null ? url : selector(shell, "QUORATE_URL").orElse("http://127.0.0.1:8080"));
     String tenantName =
-        Objects.requireNonNullElse(tenant, shell.variable("QUORATE_TENANT").orElse("default"));
+        tenant != null ? tenant : selector(shell, "QUORATE_TENANT").orElse("default");
     Path authorities = ca == null ? shell.variable("QUORATE_CA").map(Path::of).orElse(null) : ca;
     // Store an absolute path, because contexts are used from any working directory.
     String caFile =

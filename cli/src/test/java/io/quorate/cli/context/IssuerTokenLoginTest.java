@@ -77,6 +77,7 @@ final class IssuerTokenLoginTest {
     assertThat(cli.with(VARIABLE, file).run("whoami").err()).contains("needs QUORATE_URL");
     assertThat(cli.with("QUORATE_URL", url).run("whoami").out()).contains("first@default");
     assertThat(cli.with("QUORATE_TENANT", "shop").run("whoami").out()).contains("first@shop");
+    cli.env().remove("QUORATE_TENANT");
     assertThat(cli.with("QUORATE_TOKEN", "given").run("whoami").out()).startsWith("given");
     assertThat(home.resolve(".config")).doesNotExist();
   }
