@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.BackupFileRequests.SendBackupPiece;
-import io.quorate.client.admin.BackupRequests.ScheduleBackups;
-import io.quorate.client.admin.BackupRequests.ScheduleGroupBackups;
 import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.ClusterRequests.GetCluster;
 import io.quorate.client.admin.ClusterRequests.GetHealth;
@@ -85,6 +83,10 @@ public final class Admin {
   /**
    * Sends any request of the admin API, such as {@code new GroupRequests.GetGroup("g1")}.
    *
+   * <p>The admin API does not deduplicate. So a change whose response was lost is not applied
+   * again, and fails with {@code OUTCOME_UNKNOWN}. An update with an entity tag still succeeds if
+   * the state is as requested.
+   *
    * @return the decoded response
    */
   @SuppressWarnings({"unchecked", "NullAway"}) // As the request declares it; Void is always null.
@@ -92,7 +94,7 @@ public final class Admin {
     AdminAction<R> action = AdminAction.of(typeOf(request));
     HttpCall call = callOf(action, request);
     byte[] body =
-        isConditionalUpdateOfRights(request, call)
+        isConditionalUpdate(call)
             ? transport.awaitUpdateOfRights(call)
             : transport.await(call, ResponseDecoder.BODY);
     if (action.response().hasRawClass(byte[].class)) {
@@ -160,26 +162,18 @@ public final class Admin {
       }
     }
     String method = action.method();
-    return switch (method) {
-      case "GET" -> new HttpCall(method, path + query, headers, null, HttpCall.Effect.NONE);
-      case "DELETE" ->
-          new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT);
-      // These set a desired state, so they are idempotent.
-      case "PUT", "PATCH" ->
-          new HttpCall(method, path + query, headers, null, HttpCall.Effect.OVERWRITING)
-              .json(Json.body(body));
-      default ->
-          new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT)
-              .json(Json.body(body));
-    };
+    HttpCall.Effect effect =
+        method.equals("GET") || request.dryRun()
+            ? HttpCall.Effect.NONE
+            : HttpCall.Effect.NOT_IDEMPOTENT;
+    HttpCall call = new HttpCall(method, path + query, headers, null, effect);
+    return method.equals("GET") || method.equals("DELETE") ? call : call.json(Json.body(body));
   }
 
-  /** Only backup schedules and rights take conditions. */
-  private static boolean isConditionalUpdateOfRights(AdminRequest<?> request, HttpCall call) {
-    return call.effect() == HttpCall.Effect.OVERWRITING
+  private static boolean isConditionalUpdate(HttpCall call) {
+    return call.effect() != HttpCall.Effect.NONE
         && call.isConditional()
-        && !request.dryRun()
-        && !(request instanceof ScheduleBackups || request instanceof ScheduleGroupBackups);
+        && !call.method().equals("DELETE");
   }
 
   /**

@@ -211,12 +211,7 @@ public final class AsyncKv {
   /** Deletes every key with the prefix, as {@link Kv#deletePrefix} does. */
   public CompletableFuture<Long> deletePrefix(byte[] prefix) {
     String encoded = PercentEncoding.query(prefix);
-    // A retry deletes the remaining keys, so it is safe after an unknown outcome.
-    HttpCall call =
-        new HttpCall(
-            "DELETE",
-            ROOT + "?prefix=" + encoded + "&confirm=" + encoded,
-            HttpCall.Effect.OVERWRITING);
+    HttpCall call = HttpCall.delete(ROOT + "?prefix=" + encoded + "&confirm=" + encoded).once();
     return transport.send(
         call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
   }
@@ -285,14 +280,33 @@ public final class AsyncKv {
     };
   }
 
-  /** Sends a batch with an idempotency key, as {@link Kv#batch} does. */
+  /** Sends a batch with an idempotency key, as {@link Kv#batch(Batch)} does. */
   public CompletableFuture<List<BatchResult>> batch(Batch batch) {
-    return send(batch, HttpCall.Effect.NOT_IDEMPOTENT);
+    Direct direct = transport.direct();
+    Routes routes = direct == null ? null : direct.routes();
+    List<int[]> split = routes == null ? null : DirectBatch.split(batch.operations(), routes);
+    return split != null && split.size() > 1
+        ? DirectBatch.send(batch, split, part -> batch(part, UUID.randomUUID().toString()))
+        : batch(batch, UUID.randomUUID().toString());
   }
 
-  /** Sends a batch of idempotent operations, as {@link Kv#batchRepeatable} does. */
-  public CompletableFuture<List<BatchResult>> batchRepeatable(Batch batch) {
-    return batch.hasUpdates() ? batch(batch) : send(batch, HttpCall.Effect.OVERWRITING);
+  /** Sends a batch, as {@link Kv#batch(Batch, String)} does. */
+  public CompletableFuture<List<BatchResult>> batch(Batch batch, String idempotencyKey) {
+    RequestId.requireKey(idempotencyKey, "the idempotency key");
+    int size = batch.size();
+    List<ClientOperation> operations = batch.operations();
+    boolean writes = operations.stream().anyMatch(operation -> operation.kind().writes());
+    HttpCall call =
+        new HttpCall(
+                "POST", "/v1/batch", writes ? HttpCall.Effect.NOT_IDEMPOTENT : HttpCall.Effect.NONE)
+            .json(batch.body().publisher())
+            .once(idempotencyKey);
+    ResponseDecoder<List<BatchResult>> results =
+        ResponseDecoder.ofBody(body -> KvResponses.batch(body, size));
+    return transport.send(
+        call,
+        results.ifAfterUnknown(batch.afterUnknown()),
+        () -> NodeOperations.batch(operations, call.requestId()));
   }
 
   /** Sends a bulk write, as {@link Kv#bulk(BulkWrite)} does. */
@@ -315,27 +329,6 @@ public final class AsyncKv {
     return transport.send(
         HttpCall.get("/v1/bulk"),
         ResponseDecoder.ofBody(BulkAdvice::read).orIfAbsent(BulkAdvice.UNAVAILABLE));
-  }
-
-  private CompletableFuture<List<BatchResult>> send(Batch batch, HttpCall.Effect effect) {
-    Direct direct = transport.direct();
-    Routes routes = direct == null ? null : direct.routes();
-    List<int[]> split = routes == null ? null : DirectBatch.split(batch.operations(), routes);
-    return split != null && split.size() > 1
-        ? DirectBatch.send(batch, split, part -> sendWhole(part, effect))
-        : sendWhole(batch, effect);
-  }
-
-  private CompletableFuture<List<BatchResult>> sendWhole(Batch batch, HttpCall.Effect effect) {
-    int size = batch.size();
-    HttpCall call = new HttpCall("POST", "/v1/batch", effect).json(batch.body().publisher());
-    HttpCall sent = effect == HttpCall.Effect.NOT_IDEMPOTENT ? call.once() : call;
-    ResponseDecoder<List<BatchResult>> results =
-        ResponseDecoder.ofBody(body -> KvResponses.batch(body, size));
-    return transport.send(
-        sent,
-        results.ifAfterUnknown(batch.afterUnknown()),
-        () -> NodeOperations.batch(batch.operations(), sent.requestId()));
   }
 
   private static byte[] bytes(String key) {

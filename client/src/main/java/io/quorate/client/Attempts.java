@@ -185,7 +185,7 @@ final class Attempts<T> extends AsyncChain<T> {
     }
     Duration delay = Duration.ofMillis(retries.delayMs(attempt, last.retryAfterMs()));
     boolean inTime = deadlineNanos - System.nanoTime() > delay.toNanos() + reserveNanos;
-    if (attempt >= retries.maxAttempts() || !last.mayRepeat(effect) || !inTime) {
+    if (attempt >= retries.maxAttempts() || !effect.allowsRetryAfter(last) || !inTime) {
       // For a token request, which has no credentials, a denial is the result.
       boolean isInconclusive =
           credentials == null ? error.code().retryable() : error.code().precedesDeduplication();

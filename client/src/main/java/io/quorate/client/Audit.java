@@ -63,7 +63,7 @@ public final class Audit {
    */
   public AuditSettings update(Map<String, Object> changes) {
     HttpCall call =
-        new HttpCall("PATCH", ROOT + "/settings", HttpCall.Effect.OVERWRITING)
+        new HttpCall("PATCH", ROOT + "/settings", HttpCall.Effect.NOT_IDEMPOTENT)
             .json(Json.body(changes));
     return Json.read(transport.await(call, ResponseDecoder.BODY), AuditSettings.class);
   }

@@ -137,17 +137,6 @@ record FailedAttempt(
     return new FailedAttempt(error, applied, retryAfterMs, isMisrouted, true);
   }
 
-  boolean mayRepeat(HttpCall.Effect effect) {
-    if (isFinal) {
-      return false;
-    }
-    return switch (effect) {
-      case NONE -> error.code().retryable();
-      case NOT_IDEMPOTENT -> error.code().retryable() && !applied;
-      case REPEATABLE, OVERWRITING -> error.code().isTransient();
-    };
-  }
-
   private static long retryAfterMs(HttpResponse<?> response) {
     String value = response.headers().firstValue("Retry-After").orElse("0");
     boolean seconds = value.length() <= 4 && value.chars().allMatch(Character::isDigit);

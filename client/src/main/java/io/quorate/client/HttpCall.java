@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.proto.error.ErrorCode;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -25,20 +26,31 @@ record HttpCall(
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match");
 
-  /** Whether the request is safe to retry. */
+  /** What a second attempt would do. It alone decides whether a request is resent. */
   enum Effect {
     /** A read: always safe to retry. */
     NONE,
-    /** A write that is retried only if it was certainly not applied. */
-    NOT_IDEMPOTENT,
-    /** An idempotent or deduplicated write: safe to retry after an unknown outcome. */
-    REPEATABLE,
     /**
-     * An idempotent write that is not deduplicated. It is retried after a failure, but not after
-     * mere silence: a paused gateway could still apply the first attempt, and undo the caller's
-     * later writes.
+     * A write that is retried only if it was certainly not applied. That includes one that sets a
+     * desired state, because a resend would overwrite what another client has written since.
      */
-    OVERWRITING
+    NOT_IDEMPOTENT,
+    /**
+     * A write that is safe to retry after an unknown outcome. The server deduplicates it, or it
+     * can't undo another client's change, as is the case for a keep-alive or a token request.
+     */
+    REPEATABLE;
+
+    /** Whether a request may be sent again after that failure. */
+    boolean allowsRetryAfter(FailedAttempt last) {
+      ErrorCode code = last.error().code();
+      return !last.isFinal()
+          && switch (this) {
+            case NONE -> code.retryable();
+            case NOT_IDEMPOTENT -> code.retryable() && !last.applied();
+            case REPEATABLE -> code.isTransient();
+          };
+    }
   }
 
   HttpCall {

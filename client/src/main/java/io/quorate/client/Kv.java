@@ -307,13 +307,11 @@ public final class Kv {
   }
 
   /**
-   * Sends a batch of idempotent operations, such as puts of fixed values, without an idempotency
-   * key. The request is retried even after an unknown outcome, so operations may be applied more
-   * than once. The caller retries operations that failed individually ({@link Batch#subset}). A
-   * batch with increments, appends or changes of TTLs still gets an idempotency key.
+   * As {@link #batch(Batch)}, with the caller's idempotency key. After an unknown outcome, the same
+   * batch can be sent again with that key for ten minutes, and each write is applied once.
    */
-  public List<BatchResult> batchRepeatable(Batch batch) {
-    return Blocking.write(async.batchRepeatable(batch));
+  public List<BatchResult> batch(Batch batch, String idempotencyKey) {
+    return Blocking.write(async.batch(batch, idempotencyKey));
   }
 
   /**

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the attempts of a conditional update of rights. An entity tag is a hash of the content, so
- * it matches again after someone has reverted the first attempt, and a plain retry would undo that
- * revocation. Once the update may have been applied, its retries therefore carry a tag that never
- * matches. They change nothing, and succeed only if the rights already are as requested.
+ * Sends the attempts of a conditional update of rights or of a schedule. An entity tag is a hash of
+ * the content, so it matches again after someone has reverted the first attempt, and a plain retry
+ * would undo that. Once the update may have been applied, its retries therefore carry a tag that
+ * never matches. They change nothing, and succeed only if the state already is as requested.
  *
  * <p>The attempts of a call don't overlap.
  */
@@ -45,7 +45,7 @@ final class RightsUpdate<T> implements AttemptSender<T> {
     if (result instanceof Failed<T> failed) {
       ErrorCode code = failed.failure().error().code();
       if (!code.isTransient() && code != ErrorCode.UNAUTHENTICATED) {
-        String detail = "a response was lost, and the rights are not as requested; read them again";
+        String detail = "a response was lost, and the state is not as requested; read it again";
         return new Failed<>(
             new FailedAttempt(FailedAttempt.unknown(detail, failed.failure().error()), true, 0)
                 .asFinal());

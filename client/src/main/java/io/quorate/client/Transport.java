@@ -91,7 +91,7 @@ record Transport(
                 check,
                 BodyHandlers.ofByteArray(),
                 read(check, ResponseDecoder.BODY).andThen(RightsUpdate::ofCheck)));
-    return Blocking.await(start(call, UnaryOperator.identity(), attempts), call.effect());
+    return Blocking.write(start(HttpCall.Effect.REPEATABLE, UnaryOperator.identity(), attempts));
   }
 
   /** Sends a token request, which carries no access token. */
@@ -104,7 +104,7 @@ record Transport(
 
   /** Sends a call through the gateway; completes with its result or a QuorateException. */
   <T> CompletableFuture<T> send(HttpCall call, ResponseDecoder<T> answer) {
-    return start(call, answer.afterUnknown(), throughGateway(call, answer));
+    return start(call.effect(), answer.afterUnknown(), throughGateway(call, answer));
   }
 
   /**
@@ -119,7 +119,7 @@ record Transport(
     AttemptSender<T> gateway = throughGateway(call, answer);
     DirectCall<?, ?, T> forNode = direct == null ? null : onNode.get();
     return start(
-        call,
+        call.effect(),
         answer.afterUnknown(),
         direct == null || forNode == null ? gateway : direct.way(forNode, call.effect(), gateway));
   }
@@ -143,12 +143,13 @@ record Transport(
               ? new Answered<>(content)
               : new Failed<>(FailedAttempt.of(response, response.body().refusal(), call.effect()));
         };
-    return start(call, UnaryOperator.identity(), throughGateway(call, StreamBody.HANDLER, read));
+    return start(
+        call.effect(), UnaryOperator.identity(), throughGateway(call, StreamBody.HANDLER, read));
   }
 
   private <T> CompletableFuture<T> start(
-      HttpCall call, UnaryOperator<T> afterUnknown, AttemptSender<T> way) {
-    return new Attempts<>(server(), way, afterUnknown, call.effect(), credentials, retries, timeout)
+      HttpCall.Effect effect, UnaryOperator<T> afterUnknown, AttemptSender<T> way) {
+    return new Attempts<>(server(), way, afterUnknown, effect, credentials, retries, timeout)
         .start();
   }
 
@@ -204,8 +205,7 @@ record Transport(
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + call.target())).header("User-Agent", userAgent);
     call.applyTo(request);
-    if (gateways.canFailOver()
-        && (call.effect() == HttpCall.Effect.NONE || call.effect() == HttpCall.Effect.REPEATABLE)) {
+    if (gateways.canFailOver() && call.effect() != HttpCall.Effect.NOT_IDEMPOTENT) {
       long timeoutMs = Math.max(1, attemptTimeout.toMillis());
       request.timeout(
           Duration.ofMillis(

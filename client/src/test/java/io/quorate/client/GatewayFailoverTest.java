@@ -70,11 +70,10 @@ final class GatewayFailoverTest {
   }
 
   @Test
-  void aDeletionThatASilentGatewayCanStillApplyIsNotRepeated() {
-    first.serve("/v1/kv", exchange -> {});
-    second.then(200, "{\"deleted\":1}");
-    Kv kv = client.withTimeout(Duration.ofSeconds(1)).kv();
-    assertThatThrownBy(() -> kv.deletePrefix(new byte[] {'p'}))
+  void aChangeThatASilentGatewayCanStillApplyIsNotRepeated() {
+    first.serve("/admin", exchange -> {});
+    Identities identities = client.withTimeout(Duration.ofSeconds(1)).identities();
+    assertThatThrownBy(() -> identities.setDisabled("eve", false))
         .hasMessageContaining("no response in time");
     assertThat(second.requests()).isEmpty();
   }

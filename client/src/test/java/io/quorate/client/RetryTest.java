@@ -103,15 +103,24 @@ class RetryTest {
   }
 
   @Test
-  void aRepeatableBatchIsSentAgainAfterAnUnknownOutcome() {
+  void aBatchIsSentAgainUnderItsCallersKey() {
     server
         .thenDrop()
         .thenProblem(504, "outcome_unknown")
         .then(200, "{\"results\":[{\"status\":201,\"mod_revision\":1}]}");
-    Batch batch = new Batch().put(VALUE, VALUE);
-    List<BatchResult> results = kv().batchRepeatable(batch);
+    List<BatchResult> results = kv().batch(new Batch().put(VALUE, VALUE), "mine");
     assertThat(results).singleElement().matches(BatchResult::ok);
     assertThat(server.requests()).hasSize(3).extracting("body").containsOnly(batchBody());
+    assertThat(server.requests()).extracting("idempotencyKey").containsOnly("mine");
+  }
+
+  @Test
+  void anAdminChangeIsResentOnlyUntilItMayHaveBeenApplied() {
+    server.thenProblem(503, "unavailable").thenDrop();
+    Identities identities = server.client().build().identities();
+    assertThat(failure(() -> identities.setDisabled("eve", false)).code())
+        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(server.requests()).hasSize(2);
   }
 
   @Test

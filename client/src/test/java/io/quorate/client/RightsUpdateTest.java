@@ -67,7 +67,7 @@ final class RightsUpdateTest {
   }
 
   @Test
-  void aScheduleIsResentAsItWas() {
+  void aScheduleThatWasRevertedHasAnUnknownOutcome() {
     server.thenProblem(504, "outcome_unknown").thenProblem(412, "precondition_failed");
     var schedule =
         new ScheduleGroupBackups("g1", "@daily", null, 7, null, null, null, null, null, TAG, null);
@@ -75,8 +75,10 @@ final class RightsUpdateTest {
     QuorateException error =
         catchThrowableOfType(QuorateException.class, () -> admin.call(schedule));
 
-    assertThat(error.code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
-    assertThat(server.requests()).extracting(Request::ifMatch).containsExactly(TAG, TAG);
+    assertThat(error.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(server.requests())
+        .extracting(Request::ifMatch)
+        .containsExactly(TAG, RightsUpdate.UNMATCHED_TAG);
   }
 
   private static PutIssuer putIssuer(String ifMatch, String ifNoneMatch) {

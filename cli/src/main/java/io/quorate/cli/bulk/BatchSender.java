@@ -10,13 +10,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
  * Sends a batch of puts until each is acknowledged or rejected.
  *
- * <p>Puts of fixed values are idempotent, so it also retries an unknown outcome, with exponential
- * backoff, for as long as {@code retryFor}. Thread-safe.
+ * <p>It retries with exponential backoff, for as long as {@code retryFor}. After an unknown
+ * outcome, it resends the whole batch under the same idempotency key, so that no put is applied
+ * twice. Thread-safe.
  */
 public record BatchSender(Kv kv, Duration retryFor) {
   /** Receives the lines that the server rejects. */
@@ -33,43 +35,52 @@ public record BatchSender(Kv kv, Duration retryFor) {
   public void send(Batch puts, long[] numbers, Rejections rejections) throws InterruptedException {
     Batch batch = puts;
     long[] lines = numbers;
+    String idempotencyKey = UUID.randomUUID().toString();
     Backoff backoff = new Backoff(retryFor);
     while (true) {
       Batch attempt = batch;
-      List<BatchResult> results = backoff.retry(() -> kv.batchRepeatable(attempt));
-      int[] again = judge(results, lines, rejections);
-      if (again.length == 0) {
-        return;
+      String key = idempotencyKey;
+      List<BatchResult> results = backoff.retry(() -> kv.batch(attempt, key));
+      int[] again =
+          IntStream.range(0, results.size()).filter(i -> isTransient(results.get(i))).toArray();
+      boolean isUnknown =
+          results.stream().anyMatch(one -> one.error() == ErrorCode.OUTCOME_UNKNOWN);
+      if (again.length == 0 || !(isUnknown || backoff.mayBeApplied())) {
+        report(results, lines, rejections);
+        if (again.length == 0) {
+          return;
+        } else if (again.length < batch.size()) {
+          backoff.reset();
+        }
+        batch = batch.subset(again);
+        long[] sent = lines;
+        lines = Arrays.stream(again).mapToLong(index -> sent[index]).toArray();
+        idempotencyKey = UUID.randomUUID().toString();
       }
-      if (again.length < batch.size()) {
-        backoff.reset();
-      }
-      batch = batch.subset(again);
-      long[] sent = lines;
-      lines = Arrays.stream(again).mapToLong(index -> sent[index]).toArray();
-      backoff.pause(unavailable(results.get(again[0])));
+      backoff.pause(
+          isUnknown
+              ? ErrorCode.OUTCOME_UNKNOWN.error("some puts of a batch may have been applied")
+              : unavailable(results.get(again[0])));
     }
   }
 
-  /** Reports rejected lines, and returns the indexes of the operations to retry. */
-  private static int[] judge(List<BatchResult> results, long[] lines, Rejections rejections) {
-    IntStream.Builder again = IntStream.builder();
+  private static boolean isTransient(BatchResult result) {
+    return result.error() instanceof ErrorCode error && error.isTransient();
+  }
+
+  private static void report(List<BatchResult> results, long[] lines, Rejections rejections) {
     for (int i = 0; i < results.size(); i++) {
       BatchResult result = results.get(i);
       ErrorCode error = result.error();
-      if (error == null) {
+      if (error == null || error.isTransient()) {
         continue;
       }
-      if (error.isTransient()) {
-        again.add(i);
-      } else if (ExitCode.of(error) == ExitCode.NOT_ALLOWED) {
+      if (ExitCode.of(error) == ExitCode.NOT_ALLOWED) {
         // Every other line would be denied too.
         throw error.error(detail(error, result));
-      } else {
-        rejections.reject(lines[i], error.code() + ": " + detail(error, result));
       }
+      rejections.reject(lines[i], error.code() + ": " + detail(error, result));
     }
-    return again.build().toArray();
   }
 
   private static QuorateException unavailable(BatchResult result) {

@@ -60,15 +60,23 @@ record BulkSender(Kv kv, BulkAdvice advice, Duration retryFor) implements Window
         write.put(record.key(), record.value(), Duration.ofMillis(record.ttlMs()));
       }
     }
+    Backoff backoff = new Backoff(retryFor);
     BulkResult result;
     try {
-      result = new Backoff(retryFor).retry(() -> kv.bulk(write, idempotencyKey));
+      result = backoff.retry(() -> kv.bulk(write, idempotencyKey));
     } catch (QuorateException e) {
       if (!UNSUPPORTED.contains(e.code())) {
         throw e;
       }
       // During an upgrade, a load balancer may choose an older gateway for any request.
       return request.records();
+    }
+    for (BulkResult.Rejection rejection : result.rejected()) {
+      // A put has another idempotency key, so it would write such a record a second time.
+      if (rejection.error() == ErrorCode.OUTCOME_UNKNOWN || backoff.mayBeApplied()) {
+        throw ErrorCode.OUTCOME_UNKNOWN.error(
+            "a response was lost, and the retry was rejected; its records may have been written");
+      }
     }
     return result.rejected().stream()
         .flatMap(rejection -> rejection.records().stream())

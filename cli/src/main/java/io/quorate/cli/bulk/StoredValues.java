@@ -25,7 +25,7 @@ final class StoredValues {
           .subList(from, Math.min(records.size(), from + BATCH_KEYS))
           .forEach(record -> batch.get(record.key()));
       int index = from;
-      for (BatchResult result : kv.batchRepeatable(batch)) {
+      for (BatchResult result : kv.batch(batch)) {
         NumberedRecord record = records.get(index++);
         // A response has room for only some large values, so other errors are tried alone.
         action.accept(

@@ -35,6 +35,14 @@ class BulkImportTest extends ImportTest {
   }
 
   @Test
+  void recordsThatARetryRejectsAreNotSentAgainAsPuts() throws IOException {
+    gateway.loseResponses(number -> number == 1, ErrorCode.OUTCOME_UNKNOWN);
+    gateway.refuseKeys(key -> ErrorCode.KEY_QUOTA_EXCEEDED);
+    assertThat(cli.run("kv", "import", numbered(1).toString()).code()).isEqualTo(ExitCode.TIMEOUT);
+    assertThat(gateway.requests()).doesNotContain("POST /v1/batch");
+  }
+
+  @Test
   void aResumedImportDoesNotApplyTheRequestsInFlightAgain() throws IOException {
     Path file = numbered(4_000);
     stopInTheThirdWindow(file);

@@ -287,10 +287,7 @@ class ImportTest {
         key.endsWith("7") && refused.incrementAndGet() <= 150
             ? (refused.get() % 2 == 0 ? ErrorCode.NOT_LEADER : ErrorCode.OUTCOME_UNKNOWN)
             : null);
-    gateway
-        .refuseNext(ErrorCode.TOO_MANY_REQUESTS)
-        .refuseNext(ErrorCode.OUTCOME_UNKNOWN)
-        .refuseNext(ErrorCode.UNAVAILABLE);
+    gateway.refuseNext(ErrorCode.TOO_MANY_REQUESTS).refuseNext(ErrorCode.UNAVAILABLE);
     Cli.Result result = cli.run("kv", "import", numbered(2_000).toString());
     assertThat(result.code()).as(result.err()).isZero();
     assertThat(gateway.store().size()).isEqualTo(2_000);
@@ -323,11 +320,14 @@ class ImportTest {
     gateway.refuseKeys(key -> key.equals("k00001500") ? ErrorCode.INVALID_ARGUMENT : null);
     assertThat(cli.run("kv", "import", file.toString(), "--connections", "1").code()).isEqualTo(1);
     gateway.refuseKeys(key -> null);
-    assertThat(cli.with("QUORATE_TENANT", "other").run("kv", "import", file.toString()).code())
-        .isEqualTo(6);
+    Cli otherTenant =
+        Cli.signedIn(home, gateway)
+            .with("QUORATE_TENANT", "other")
+            .with("QUORATE_TOKEN", "token-other");
+    assertThat(otherTenant.run("kv", "import", file.toString()).code()).isEqualTo(6);
     String text = Files.readString(file);
     Files.writeString(file, text.replace("v17\"", "v18\""));
-    Cli.Result other = cli.with("QUORATE_TENANT", "").run("kv", "import", file.toString());
+    Cli.Result other = cli.run("kv", "import", file.toString());
     assertThat(other.code()).isEqualTo(6);
     assertThat(other.err()).contains("differ from those already imported");
     assertThat(cli.run("kv", "import", file.toString(), "--restart").code()).isZero();
