@@ -19,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The flags with which the launcher starts a JVM, as that JVM reports them. {@code MaxRAM} and
@@ -181,6 +182,54 @@ final class LauncherTest {
         .containsEntry("UseCompactObjectHeaders", isCompact);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "gateway", "cli", "test-server"})
+  void aClassArchiveIsUsedWithoutItsMachineCode(String process) throws Exception {
+    assertThat(arguments(process, 25, Map.of()))
+        .anyMatch(argument -> argument.startsWith("-XX:AOTCache="))
+        .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cli, JAVA_TOOL_OPTIONS, -Xshare:off",
+    "cli, QUORATE_CLI_OPTS, -XX:ArchiveClassesAtExit=app.jsa",
+    "node, QUORATE_NODE_OPTS, -Xshare:auto",
+    "node, JDK_JAVA_OPTIONS, @options",
+    "gateway, _JAVA_OPTIONS, -XX:SharedArchiveFile=app.jsa",
+    "test-server, JAVA_TOOL_OPTIONS, -XX:AOTCache=app.aot"
+  })
+  void theUsersClassSharingReplacesTheArchive(String process, String variable, String option)
+      throws Exception {
+    assertThat(arguments(process, 25, Map.of(variable, option)))
+        .contains("-cp")
+        .noneMatch(argument -> argument.startsWith("-XX:AOTCache="));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node, 25, false", "node, 26, true", "gateway, 27, true", "test-server, 26, true"})
+  void aJavaThatGuardsFinalFieldsLetsServersChangeThem(String process, int java, boolean hasFlag)
+      throws Exception {
+    List<String> arguments = arguments(process, java, Map.of());
+    assertThat(arguments.contains("--enable-final-field-mutation=ALL-UNNAMED")).isEqualTo(hasFlag);
+  }
+
+  @Test
+  void theProgramsJvmOptionsDoNotReachTheCli() throws Exception {
+    installFakeJava("cli", 25, "echo \"${JAVA_TOOL_OPTIONS-unset}\"");
+    Map<String, String> environment =
+        Map.of(
+            "JAVA_HOME",
+            lib.toString(),
+            "QUORATE_LIB",
+            lib.toString(),
+            "JAVA_TOOL_OPTIONS",
+            "-Xms8g");
+    List<String> command = Distribution.find().command("lock", "job", "--", "java");
+    assertThat(Command.run(command, environment, Await.PATIENCE).orFail().out())
+        .isEqualTo("unset\n");
+  }
+
   @Test
   void anOlderJavaIsRejected() throws Exception {
     installFakeJava("cli", 21, "echo started");
@@ -192,6 +241,23 @@ final class LauncherTest {
 
     assertThat(ended.exitCode()).isEqualTo(1);
     assertThat(ended.err()).contains("Java 25 or later is needed");
+  }
+
+  /** What a JVM of this version gets from an installation with class archives. */
+  private List<String> arguments(String process, int version, Map<String, String> variables)
+      throws Exception {
+    installFakeJava("cli", version, "printf '%s\\n' \"$@\"");
+    Path jars = Files.createDirectory(lib.resolve("lib"));
+    Path classes = Files.createDirectory(lib.resolve("classes"));
+    for (String module : List.of("storage-node", "gateway", "cli")) {
+      Files.createFile(jars.resolve("quorate-" + module + "-1.jar"));
+      Files.createFile(classes.resolve("quorate-" + module + "-1.jar.aot"));
+    }
+    Map<String, String> environment = new HashMap<>(variables);
+    environment.put("JAVA_HOME", lib.toString());
+    environment.put("QUORATE_LIB", jars.toString());
+    List<String> command = Distribution.find().command(process, "--config", "unused.yaml");
+    return Command.run(command, environment, Await.PATIENCE).orFail().out().lines().toList();
   }
 
   /** Makes the directory of jars a Java home too, whose JVM is a line of shell. */
