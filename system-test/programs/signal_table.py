@@ -99,8 +99,8 @@ def measure() -> dict[str, Any]:
     run = Run([*STOPS, "SIGWINCH"], has_terminal=True)
     os.write(run.keyboard, b"\x03")
     # A second SIGINT would arrive before this SIGWINCH.
-    # A command that stops its program sends SIGTERM instead.
-    is_direct = not WORDS or "--transparent" in WORDS
+    # A pull stops its command with SIGTERM instead.
+    is_direct = "pull" not in WORDS
     seen = [
         run.output.readline().strip(),
         run.send("SIGWINCH") if is_direct else run.output.readline().strip(),

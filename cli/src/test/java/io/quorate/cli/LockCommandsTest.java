@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LockCommandsTest {
@@ -60,10 +61,10 @@ class LockCommandsTest {
     assertThat(gateway.requests()).last().isEqualTo("GET /v1/locks/list?queue=true");
   }
 
-  @Test
-  void whatItIsToRunMayNotExist() {
-    Cli.Result result = cli.run("lock", "deploy", "--", "no-such-program-anywhere");
-    assertThat(result.code()).isEqualTo(1);
+  @ParameterizedTest
+  @CsvSource({"no-such-program-anywhere, 127", "/etc/passwd, 126"})
+  void aProgramThatCannotStartGivesTheExitCodeOfAShell(String program, int code) {
+    assertThat(cli.run("lock", "deploy", "--", program).code()).isEqualTo(code);
     assertThat(gateway.requests()).last().isEqualTo("DELETE /v1/leases/1");
   }
 

@@ -27,16 +27,15 @@ import picocli.CommandLine.Parameters;
       "Without --allow, no key replaces a variable of the caller, or sets a protected one such",
       "as PATH, LD_PRELOAD or JAVA_TOOL_OPTIONS.",
       "",
-      "With --watch, the command is restarted when its variables change. When it exits by itself,",
-      "its exit code is passed on. At a restart, a signal or the end, all processes that it",
-      "started are ended, except daemons with a session of their own (setsid).",
-      "",
-      "With --transparent and without --watch, this process becomes the command."
+      "Without --watch, this process becomes the command. With it, the command is restarted when",
+      "its variables change. It gets all signals, and its exit code is passed on. At a restart or",
+      "the end, all processes that it started are ended, except daemons with a session of their",
+      "own (setsid)."
     },
     footer = {
-      "  quorate run --prefix shop/ --transparent -- ./server",
-      "  quorate run --prefix shop/ --transparent --watch --stop-timeout 30s -- ./server",
-      "  quorate run --prefix shop/ --transparent --watch --staged http://localhost:8000/ -- ./server",
+      "  quorate run --prefix shop/ -- ./server",
+      "  quorate run --prefix shop/ --watch --stop-timeout 30s -- ./server",
+      "  quorate run --prefix shop/ --watch --staged http://localhost:8000/ -- ./server",
       "  quorate run --prefix shop/ --env-prefix SHOP_ -- env"
     })
 public final class RunCommand extends GatewayCommand {
@@ -56,7 +55,7 @@ public final class RunCommand extends GatewayCommand {
   public Integer call() throws IOException, InterruptedException {
     mapping.checkOptions();
     stages.check(follow);
-    options.warnIfLimited(shell);
+    OwnProcess.warnIfLimited(shell);
     return GracefulExit.run(options.grace, this::run);
   }
 
@@ -77,9 +76,7 @@ public final class RunCommand extends GatewayCommand {
     try (FollowedPrefix states = new FollowedPrefix(follow, this::client, shell::say)) {
       variables = program.variablesOf(states.latest());
     }
-    if (options.isTransparent) {
-      OwnProcess.become(command, variables);
-    }
+    OwnProcess.become(command, variables);
     program.use(variables);
     return program.await(ChronoUnit.FOREVER.getDuration()).orElseThrow();
   }

@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.process.GracefulExit;
+import io.quorate.cli.process.OwnProcess;
 import io.quorate.cli.process.ProgramOptions;
 import io.quorate.cli.process.SupervisedProgram;
 import io.quorate.client.Held;
@@ -25,7 +26,8 @@ import java.util.function.Supplier;
  *
  * <p>No process of the command may run once another client can hold the lock. All of them are
  * therefore terminated before the release and, if keep-alives fail, before the lease can expire. A
- * signal interrupts the calling thread, and the JVM exits after that thread has released the lock.
+ * signal that the command does not get interrupts the calling thread, and the JVM exits after that
+ * thread has released the lock.
  */
 record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
 
@@ -40,7 +42,9 @@ record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
    */
   static int run(Shell shell, Supplier<Held> taking, List<String> command, ProgramOptions options)
       throws IOException, InterruptedException {
-    options.warnIfLimited(shell);
+    if (!command.isEmpty()) {
+      OwnProcess.warnIfLimited(shell);
+    }
     return GracefulExit.run(
         options.grace, () -> new GuardedCommand(shell, taking.get(), options).run(command));
   }

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "A custom role needs a grant for the lock: quorate role update ROLE --add --lock NAME"
     },
     footer = {
-      "  quorate lock deploy --transparent -- ./deploy.sh",
+      "  quorate lock deploy -- ./deploy.sh",
       "  quorate lock deploy --wait 0s -- ./deploy.sh || echo 'the lock is held'",
       "  quorate lock deploy --ttl 1m",
       "  quorate lock deploy --show",

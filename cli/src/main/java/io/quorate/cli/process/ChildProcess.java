@@ -18,14 +18,17 @@ import java.util.concurrent.TimeoutException;
  */
 record ChildProcess(long pid, CompletableFuture<Integer> exit) {
   /** Starts a command with Java's own means, where there is no {@link ProcessSupervisor}. */
-  static ChildProcess startPortably(List<String> command, Map<String, String> variables)
-      throws IOException {
+  static ChildProcess startPortably(List<String> command, Map<String, String> variables) {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     Shell.restoreLocale(builder.environment());
     CallerState.recorded().ifPresent(caller -> caller.restore(builder.environment()));
     builder.environment().putAll(variables);
-    Process process = builder.start();
-    return new ChildProcess(process.pid(), process.onExit().thenApply(Process::exitValue));
+    try {
+      Process process = builder.start();
+      return new ChildProcess(process.pid(), process.onExit().thenApply(Process::exitValue));
+    } catch (IOException e) {
+      throw StartException.asShellDoes(e);
+    }
   }
 
   /** Returns the exit code; empty if the process still runs after this time. */

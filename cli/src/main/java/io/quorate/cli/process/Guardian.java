@@ -74,6 +74,6 @@ public final class Guardian implements AutoCloseable {
   /** Takes the run's id and the program's pid. Guardians of earlier versions call it too. */
   public static void main(String[] args) throws InterruptedException {
     new ProcessTree(Long.parseLong(args[1]), args[0], (pid, status) -> false)
-        .end(Duration.ZERO, false, () -> true);
+        .end(Duration.ZERO, () -> true);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.cli.process;
 
+import io.quorate.cli.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,8 +21,9 @@ public final class OwnProcess {
 
   private static volatile @Nullable NativeLauncher launcher;
   private static volatile @Nullable ProcessSupervisor supervisor;
-  private static volatile String limitation =
-      "it needs Linux's /proc, and less than 360 kB of variables";
+
+  /** Why this process can neither relay signals nor become a program, although it runs on Linux. */
+  private static volatile @Nullable String limitation;
 
   private OwnProcess() {}
 
@@ -32,6 +34,9 @@ public final class OwnProcess {
   public static void prepare(List<String> arguments) {
     Optional<CallerState> caller = CallerState.recorded();
     if (caller.isEmpty()) {
+      if ("Linux".equals(System.getProperty("os.name"))) {
+        limitation = "that needs /proc, and less than 360 kB of variables";
+      }
       return;
     }
     try {
@@ -55,9 +60,7 @@ public final class OwnProcess {
   /** A wrong "no" costs only the time of a restart. */
   private static boolean becomesProgram(List<String> arguments) {
     List<String> own = arguments.stream().takeWhile(word -> !word.equals("--")).toList();
-    return own.indexOf("run") == 0
-        && own.contains("--transparent")
-        && own.stream().noneMatch(word -> word.startsWith("--watch"));
+    return own.indexOf("run") == 0 && own.stream().noneMatch(word -> word.startsWith("--watch"));
   }
 
   /** Threads inherit their mask, so only a new JVM can block a signal in all of them. */
@@ -95,7 +98,7 @@ public final class OwnProcess {
     }
   }
 
-  /** Called last; it does not return if a signal has ended a transparent program. */
+  /** Called last; it does not return if a signal has ended the program. */
   public static void beforeExit(int exitCode) {
     supervisor().ifPresent(found -> found.dieAsProgramDid(exitCode));
   }
@@ -104,8 +107,9 @@ public final class OwnProcess {
     return Optional.ofNullable(supervisor);
   }
 
-  /** Why this process can neither relay signals nor become a program; empty if it can. */
-  static Optional<String> limitation() {
-    return launcher == null ? Optional.of(limitation) : Optional.empty();
+  public static void warnIfLimited(Shell shell) {
+    if (limitation != null) {
+      shell.say("warning: the command gets no signals or descriptors here: " + limitation);
+    }
   }
 }

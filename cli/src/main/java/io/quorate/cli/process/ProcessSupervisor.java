@@ -54,7 +54,7 @@ final class ProcessSupervisor {
   ProcessSupervisor(NativeLauncher launcher) {
     this.launcher = launcher;
     libc = launcher.libc();
-    policy = new SignalPolicy(Phase.WAITING, false, launcher.caller().ignoredSignals());
+    policy = new SignalPolicy(Phase.WAITING, launcher.caller().ignoredSignals());
   }
 
   void start() {
@@ -81,17 +81,14 @@ final class ProcessSupervisor {
 
   /** Starts the child that gets the signals. The listener is notified before each of them. */
   synchronized ChildProcess spawnProgram(
-      List<String> command,
-      Map<String, String> variables,
-      boolean isTransparent,
-      IntConsumer listener)
+      List<String> command, Map<String, String> variables, IntConsumer listener)
       throws IOException {
     ChildProcess child = register(launcher.spawn(command, variables));
     programPid = (int) child.pid();
     fatalSignal = 0;
     isProgramSuspended = false;
     onForward = listener;
-    policy = new SignalPolicy(Phase.RUNNING, isTransparent, policy.ignored());
+    policy = policy.in(Phase.RUNNING);
     return child;
   }
 
@@ -106,13 +103,11 @@ final class ProcessSupervisor {
   }
 
   /**
-   * Ends this process by the signal that has ended a transparent program, since systemd and shells
+   * Ends this process by the signal that has ended the program, since systemd and shells
    * distinguish that from an exit code.
    */
   synchronized void dieAsProgramDid(int exitCode) {
-    if (policy.isTransparent()
-        && fatalSignal != 0
-        && exitCode == LinuxSignals.EXIT_BASE + fatalSignal) {
+    if (fatalSignal != 0 && exitCode == LinuxSignals.EXIT_BASE + fatalSignal) {
       libc.call("prctl", PR_SET_DUMPABLE, 0L, 0L, 0L, 0L);
       libc.call("signal", fatalSignal, LinuxSignals.SIG_DFL);
       LinuxSignals.blockOnly(libc, RECEIVED & ~mask(fatalSignal));

@@ -50,13 +50,11 @@ final class ProcessTree {
   }
 
   /**
-   * Sends SIGTERM, then SIGKILL after the grace period or once {@code isLate}. It returns, or
+   * Sends SIGTERM to the command, and to the others once it has exited, so that it can drain its
+   * workers. Sends SIGKILL to all after the grace period or once {@code isLate}. It returns, or
    * reports an interrupt, only when all processes have exited.
-   *
-   * @param isRootFirst whether the others get SIGTERM only after the command itself has exited
    */
-  void end(Duration grace, boolean isRootFirst, BooleanSupplier isLate)
-      throws InterruptedException {
+  void end(Duration grace, BooleanSupplier isLate) throws InterruptedException {
     long startNanos = System.nanoTime();
     InterruptedException interrupt = null;
     long kills = 0;
@@ -83,10 +81,7 @@ final class ProcessTree {
         }
       } else if (Collections.disjoint(signalled, running)) {
         // What a signalled process starts can be its clean-up, so that waits for the next round.
-        signalled =
-            root.filter(first -> isRootFirst && running.contains(first))
-                .map(Set::of)
-                .orElse(Set.copyOf(running));
+        signalled = root.filter(running::contains).map(Set::of).orElse(Set.copyOf(running));
         signalled.forEach(ProcessHandle::destroy);
       }
       try {

@@ -22,17 +22,22 @@ public final class ShortCommand {
     String runId = UUID.randomUUID().toString();
     Map<String, String> marked = ProcessTree.marked(variables, runId);
     Optional<ProcessSupervisor> supervisor = OwnProcess.supervisor();
-    ChildProcess child =
-        supervisor.isPresent()
-            ? supervisor.get().spawn(command, marked)
-            : ChildProcess.startPortably(command, marked);
+    ChildProcess child;
+    try {
+      child =
+          supervisor.isPresent()
+              ? supervisor.get().spawn(command, marked)
+              : ChildProcess.startPortably(command, marked);
+    } catch (StartException e) {
+      throw e.asShellDoes();
+    }
     ProcessTree tree = new ProcessTree(child.pid(), runId, (pid, status) -> false);
     try {
       return child.await(timeout);
     } finally {
       // A command that has exited may have started the service, which must keep running.
       if (!child.exit().isDone()) {
-        tree.end(GRACE, false, () -> false);
+        tree.end(GRACE, () -> false);
       }
     }
   }

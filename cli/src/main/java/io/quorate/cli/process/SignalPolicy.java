@@ -1,6 +1,5 @@
 package io.quorate.cli.process;
 
-import static io.quorate.cli.process.LinuxSignals.HUP;
 import static io.quorate.cli.process.LinuxSignals.INT;
 import static io.quorate.cli.process.LinuxSignals.QUIT;
 import static io.quorate.cli.process.LinuxSignals.TERM;
@@ -12,7 +11,7 @@ import static io.quorate.cli.process.LinuxSignals.mask;
  *
  * @param ignored the mask of the signals that the caller ignores
  */
-record SignalPolicy(Phase phase, boolean isTransparent, long ignored) {
+record SignalPolicy(Phase phase, long ignored) {
   enum Phase {
     /** No program has started, as during the wait for a lock. */
     WAITING,
@@ -29,8 +28,7 @@ record SignalPolicy(Phase phase, boolean isTransparent, long ignored) {
   }
 
   Reaction to(int signal) {
-    boolean endsCommand = !isTransparent && has(mask(HUP, INT, TERM), signal);
-    if (phase == Phase.RUNNING && !endsCommand) {
+    if (phase == Phase.RUNNING) {
       return Reaction.FORWARD;
     } else if (has(ignored | LinuxSignals.HARMLESS, signal)) {
       return Reaction.DROP;
@@ -38,7 +36,7 @@ record SignalPolicy(Phase phase, boolean isTransparent, long ignored) {
       return has(LinuxSignals.SUSPENDING, signal) ? Reaction.SUSPEND : Reaction.EXIT;
     }
     // A request to reload or to reopen logs must not end a service during its restart.
-    return endsCommand || asksToStop(signal) ? Reaction.EXIT : Reaction.DROP;
+    return asksToStop(signal) ? Reaction.EXIT : Reaction.DROP;
   }
 
   static boolean asksToStop(int signal) {
@@ -46,6 +44,6 @@ record SignalPolicy(Phase phase, boolean isTransparent, long ignored) {
   }
 
   SignalPolicy in(Phase next) {
-    return new SignalPolicy(next, isTransparent, ignored);
+    return new SignalPolicy(next, ignored);
   }
 }

@@ -16,6 +16,15 @@ final class StartException extends IOException {
 
   /** The failure with a shell's exit code. */
   CliException asShellDoes() {
-    return new CliException(errno == ENOENT ? 127 : 126, String.valueOf(getMessage()), this);
+    return withExitCode(errno == ENOENT, this);
+  }
+
+  /** The same for a failure of {@link ProcessBuilder}, which has the errno only in its message. */
+  static CliException asShellDoes(IOException failure) {
+    return withExitCode(String.valueOf(failure.getMessage()).contains("error: 2 "), failure);
+  }
+
+  private static CliException withExitCode(boolean isMissing, IOException cause) {
+    return new CliException(isMissing ? 127 : 126, String.valueOf(cause.getMessage()), cause);
   }
 }

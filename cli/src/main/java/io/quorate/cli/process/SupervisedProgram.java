@@ -44,11 +44,10 @@ public final class SupervisedProgram {
     Guardian started = new Guardian(supervisor.get().launcher, runId);
     guardian = started;
     try {
-      child =
-          supervisor.get().spawnProgram(command, marked, options.isTransparent, this::signalled);
+      child = supervisor.get().spawnProgram(command, marked, this::signalled);
     } catch (IOException e) {
       started.close();
-      if (options.isTransparent && e instanceof StartException failure) {
+      if (e instanceof StartException failure) {
         throw failure.asShellDoes();
       }
       throw e;
@@ -105,7 +104,7 @@ public final class SupervisedProgram {
     OwnProcess.supervisor().ifPresent(ProcessSupervisor::stopRelaying);
     ENDING.incrementAndGet();
     try {
-      tree.end(options.grace, options.isTransparent, isLate);
+      tree.end(options.grace, isLate);
     } finally {
       endIfHidden(isLate);
       ENDING.decrementAndGet();

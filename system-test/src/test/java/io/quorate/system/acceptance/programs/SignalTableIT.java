@@ -29,9 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Compares a program alone with the same program under each command, as PUSH-PULL.md's table does.
- */
+/** Compares a program alone with the same program under each command, as PUSH-PULL.md promises. */
 @SlowTest
 @Tag(Suite.CLIENTS)
 final class SignalTableIT {
@@ -71,23 +69,13 @@ final class SignalTableIT {
         "lock t",
         "elect t me"
       })
-  void aTransparentCommandChangesOnlyThePid(String command) throws Exception {
-    assertSame(
-        under(command + " --transparent"),
-        alone.deepCopy().put("same pid", command.endsWith("empty")));
+  void aCommandChangesOnlyThePid(String command) throws Exception {
+    assertSame(under(command), alone.deepCopy().put("same pid", command.endsWith("empty")));
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "run --prefix none/ --allow-empty",
-        "run --prefix none/ --allow-empty --watch",
-        "lock d",
-        "elect d me",
-        "kv pull DIR --prefix files/"
-      })
-  void byDefaultTheCommandStopsItsProgram(String command) throws Exception {
-    ObjectNode found = under(command.replace("DIR", directory.toString()));
+  @Test
+  void aSignalEndsAPullAndItsCommand() throws Exception {
+    ObjectNode found = under("kv pull " + directory + " --prefix files/");
     ObjectNode expected =
         alone
             .deepCopy()
@@ -96,15 +84,9 @@ final class SignalTableIT {
             .put("SIGINT", "SIGTERM, exit 130")
             .put("SIGTERM", "SIGTERM, exit 143")
             .put("Ctrl-C", "SIGINT SIGTERM, exit 130")
-            .put("unhandled SIGTERM", "exit 143")
-            .put("missing", 1)
-            .put("not executable", 1);
-    assertThat(found.remove("file limit").asLong())
-        .isGreaterThanOrEqualTo(expected.remove("file limit").asLong());
-    if (command.contains("pull")) {
-      expected.putArray("descriptors").add(0).add(1).add(2);
-      expected.remove(List.of("reloads", "suspended", "continued", "unhandled SIGKILL"));
-    }
+            .put("unhandled SIGTERM", "exit 143");
+    expected.putArray("descriptors").add(0).add(1).add(2);
+    expected.remove(List.of("reloads", "suspended", "continued", "unhandled SIGKILL"));
     assertSame(found, expected);
   }
 
@@ -114,7 +96,7 @@ final class SignalTableIT {
     try (BackgroundCommand run =
         start(
             """
-            exec $Q run --prefix pool/ --watch --debounce 0s --transparent --stop-timeout 2m -- sh -c '
+            exec $Q run --prefix pool/ --watch --debounce 0s --stop-timeout 2m -- sh -c '
               (until [ -e go$A ]; do sleep 0.1; done) &
               trap "echo draining $A; wait $!; echo worker \\$?; exit 7" TERM
               echo ready $A; wait'
@@ -163,7 +145,7 @@ final class SignalTableIT {
     try (BackgroundCommand run =
         start(
             """
-            exec unshare --pid --kill-child --mount-proc $Q run --prefix none/ --allow-empty --watch --transparent -- sh -c '
+            exec unshare --pid --kill-child --mount-proc $Q run --prefix none/ --allow-empty --watch -- sh -c '
               for i in $(seq 20); do
                 orphan=$(sleep 0.1 & echo $!)
                 while [ -e /proc/$orphan ]; do sleep 0.05; done
@@ -182,9 +164,7 @@ final class SignalTableIT {
         start(
             "QUORATE_CLI_OPTS=-Djna.nounpack=true exec env a.b=c $Q run --prefix none/ --allow-empty --transparent -- env")) {
       assertThat(run.awaitExit()).isZero();
-      assertThat(run.output())
-          .contains("a.b=c", "passes no signals")
-          .doesNotContain("_QUORATE_ENV");
+      assertThat(run.output()).contains("a.b=c", "gets no signals").doesNotContain("_QUORATE_ENV");
     }
   }
 

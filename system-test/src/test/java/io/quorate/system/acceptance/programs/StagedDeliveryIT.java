@@ -175,7 +175,7 @@ final class StagedDeliveryIT {
         new ArrayList<>(
             cluster
                 .distribution()
-                .command(((pulls ? "kv pull live" : "run --transparent") + options).split(" ")));
+                .command(((pulls ? "kv pull live" : "run") + options).split(" ")));
     line.add(
         (pulls ? "" : "echo \"$SITE\" >live/site; ")
             + "cat live/site >>seen; while [ -e ../hold ]; do sleep 0.1; done; exec "

@@ -76,8 +76,7 @@ final class StagedInstancesIT {
     put("older");
     cli("kv pull " + directory.resolve("files") + " --prefix " + prefix).orFail();
     put("good");
-    BackgroundCommand draining =
-        start("run --transparent", "test -e up", "trap '' TERM; touch up; read line");
+    BackgroundCommand draining = start("run", "test -e up", "trap '' TERM; touch up; read line");
     awaitStatus("current", 1);
     draining.process().toHandle().destroy();
     awaitStatus("current", 0);
