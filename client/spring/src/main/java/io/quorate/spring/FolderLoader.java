@@ -3,15 +3,11 @@ package io.quorate.spring;
 import io.quorate.client.LiveMap;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.apache.commons.logging.Log;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
-import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.logging.DeferredLogFactory;
 
 /** Reads a folder's first state. It uses a live map, because a scan could see half of a restore. */
@@ -25,11 +21,6 @@ final class FolderLoader implements ConfigDataLoader<FolderResource> {
 
   private final Log log;
 
-  /**
-   * The files that have imported a folder without a profile. Spring loads the last folder first.
-   */
-  private final Set<@Nullable ConfigDataResource> parentsOfPlainFolders = new HashSet<>();
-
   FolderLoader(DeferredLogFactory logs) {
     log = logs.getLog(FolderLoader.class);
   }
@@ -41,21 +32,15 @@ final class FolderLoader implements ConfigDataLoader<FolderResource> {
       return ConfigData.EMPTY;
     }
     folder.show(read(folder, resource));
-    var config = folder.settings().config();
-    var profileOptions =
-        config.profilesLast() || !parentsOfPlainFolders.contains(resource.parent)
-            ? OF_PROFILE
-            : PLAIN;
     var whole = new FolderPropertySource(folder, false);
     if (resource.isOfProfile) {
-      return new ConfigData(List.of(whole), source -> profileOptions);
+      return new ConfigData(List.of(whole), source -> OF_PROFILE);
     }
-    parentsOfPlainFolders.add(resource.parent);
     return new ConfigData(
-        config.format() == ConfigFormat.FILES
+        folder.settings().config().format() == ConfigFormat.FILES
             ? List.of(whole, new FolderPropertySource(folder, true))
             : List.of(whole),
-        source -> source.equals(whole) ? PLAIN : profileOptions);
+        source -> source.equals(whole) ? PLAIN : OF_PROFILE);
   }
 
   private FolderState read(ConfigFolder folder, FolderResource resource) {

@@ -21,14 +21,9 @@ import org.springframework.util.StringUtils;
  * Turns the keys of a folder into properties. Immutable.
  *
  * @param names of the files without profile and extension; a later one overrides an earlier one
- * @param profilesLast whether each file of a profile overrides all files without one
  */
 record FolderParser(
-    ConfigFormat format,
-    String dataKey,
-    List<String> names,
-    List<String> profiles,
-    boolean profilesLast) {
+    ConfigFormat format, String dataKey, List<String> names, List<String> profiles) {
   private static final String ACTIVATE = "spring.config.activate.";
   private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("(?m)^[#!]---[ \\t]*$");
   private static final Pattern INSIGNIFICANT = Pattern.compile("\\[0].*|[-_]");
@@ -37,19 +32,12 @@ record FolderParser(
     Map<String, Object> properties = new LinkedHashMap<>();
     Map<String, Object> profileProperties = new LinkedHashMap<>();
     switch (format) {
-      case KEY_VALUE ->
-          keys.forEach((name, record) -> KeyProperties.addText(name, record, properties));
-      case YAML_KEYS ->
-          keys.forEach((name, record) -> KeyProperties.addYaml(name, record, properties));
+      case YAML_KEYS -> keys.forEach((name, record) -> KeyProperties.add(name, record, properties));
       case YAML, PROPERTIES -> addDocuments(keys.get(dataKey), format, properties);
       case FILES -> {
         for (String name : names) {
           addFiles(keys, name, properties);
-          var target =
-              profilesLast || name.equals(names.get(names.size() - 1))
-                  ? profileProperties
-                  : properties;
-          profiles.forEach(profile -> addFiles(keys, name + "-" + profile, target));
+          profiles.forEach(profile -> addFiles(keys, name + "-" + profile, profileProperties));
         }
         override(properties, profileProperties);
       }

@@ -69,24 +69,14 @@ final class FolderResolver implements ConfigDataLocationResolver<FolderResource>
       return List.of();
     }
     FolderParser parser =
-        new FolderParser(
-            config.format(),
-            config.dataKey(),
-            names,
-            profiles.getAccepted(),
-            config.profilesLast());
+        new FolderParser(config.format(), config.dataKey(), names, profiles.getAccepted());
     QuorateClient client = properties.newClient();
     List<FolderResource> resources = new ArrayList<>();
     for (String prefix : prefixes(bases, config, parser.profiles())) {
       requireOneConnection(prefix, properties);
       var folder = new ConfigFolder(prefix, properties, client, parser);
       resources.add(
-          new FolderResource(
-              prefix,
-              !location.isOptional(),
-              !bases.contains(prefix),
-              context.getParent(),
-              folder));
+          new FolderResource(prefix, !location.isOptional(), !bases.contains(prefix), folder));
     }
     return List.copyOf(resources);
   }
@@ -126,7 +116,7 @@ final class FolderResolver implements ConfigDataLocationResolver<FolderResource>
     return bases.stream()
         .flatMap(base -> withProfiles(base, config, profiles))
         .distinct()
-        .sorted(Comparator.comparing(prefix -> config.profilesLast() && !bases.contains(prefix)))
+        .sorted(Comparator.comparing(prefix -> !bases.contains(prefix)))
         .toList();
   }
 

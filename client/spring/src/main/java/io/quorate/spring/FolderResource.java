@@ -10,28 +10,20 @@ final class FolderResource extends ConfigDataResource {
 
   final boolean isOfProfile;
 
-  /** The file with the import; null for an argument or a variable. */
-  final @Nullable ConfigDataResource parent;
-
   /** Null if the import is skipped. */
   final @Nullable ConfigFolder folder;
 
   FolderResource(
-      String prefix,
-      boolean isRequired,
-      boolean isOfProfile,
-      @Nullable ConfigDataResource parent,
-      @Nullable ConfigFolder folder) {
+      String prefix, boolean isRequired, boolean isOfProfile, @Nullable ConfigFolder folder) {
     this.prefix = prefix;
     this.isRequired = isRequired;
     this.isOfProfile = isOfProfile;
-    this.parent = parent;
     this.folder = folder;
   }
 
   /** Spring rejects a required location without a resource. */
   static FolderResource skipped(String paths) {
-    return new FolderResource(paths, false, false, null, null);
+    return new FolderResource(paths, false, false, null);
   }
 
   @Override

@@ -17,33 +17,28 @@ final class FormatWarnings {
   static List<String> find(FolderParser parser, Map<String, KeyValue> keys) {
     boolean isIgnored =
         switch (parser.format()) {
-          case KEY_VALUE, YAML_KEYS -> false;
+          case YAML_KEYS -> false;
           case YAML, PROPERTIES -> !keys.containsKey(parser.dataKey());
           case FILES -> keys.keySet().stream().noneMatch(FILE.asMatchPredicate());
         };
     return keys.entrySet().stream()
         .filter(key -> KeyProperties.isProperty(key.getKey()))
         .flatMap(key ->
-            Stream.ofNullable(warning(parser, key.getKey(), key.getValue(), isIgnored))
+            Stream.ofNullable(warning(parser, key.getKey(), isIgnored))
                 .map(warning -> warning + " key=" + key.getValue().keyText()))
         .limit(MAX_WARNINGS)
         .toList();
   }
 
-  private static @Nullable String warning(
-      FolderParser parser, String name, KeyValue record, boolean isIgnored) {
+  private static @Nullable String warning(FolderParser parser, String name, boolean isIgnored) {
     boolean isRead =
         switch (parser.format()) {
-          case KEY_VALUE, YAML_KEYS -> false;
+          case YAML_KEYS -> false;
           case YAML, PROPERTIES -> name.equals(parser.dataKey());
           case FILES -> true;
         };
     if (!isRead && isSpringFile(name, parser.names())) {
       return "file is not parsed; set quorate.config.format=files to read its properties";
-    }
-    if (parser.format() == ConfigFormat.KEY_VALUE
-        && KeyProperties.isEmptyInYaml(record.valueText())) {
-      return "value is read as text; set quorate.config.format=yaml-keys if it comes from YAML or JSON";
     }
     return isIgnored
         ? "folder has no document, ignoring its key; check quorate.config.format"

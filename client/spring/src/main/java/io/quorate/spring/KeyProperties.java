@@ -5,9 +5,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Reads the formats in which each key is one property. */
+/** Reads the format in which each key is one property. */
 final class KeyProperties {
-  private static final Pattern ONE_LINE = Pattern.compile("\\A(.*)\\r?\\n\\z");
   private static final Pattern BRACKETS_OR_SLASH = Pattern.compile("(\\[[^]]*])|/");
   private static final Pattern BRACKETS_OR_INDEX = Pattern.compile("/?(\\[[^]]*])|/(\\d+)(?=/|$)");
   private static final Set<String> EMPTY_VALUES = Set.of("[]", "~", "null", "Null", "NULL");
@@ -15,14 +14,8 @@ final class KeyProperties {
 
   private KeyProperties() {}
 
-  static void addText(String name, KeyValue record, Map<String, Object> properties) {
-    if (isProperty(name)) {
-      properties.put(withDots(name), ONE_LINE.matcher(record.valueText()).replaceFirst("$1"));
-    }
-  }
-
   /** Gives a setting the name and the value that Spring's YAML loader gives it. */
-  static void addYaml(String name, KeyValue record, Map<String, Object> properties) {
+  static void add(String name, KeyValue record, Map<String, Object> properties) {
     String value = record.valueText();
     if (isProperty(name) && !value.equals(EMPTY_MAP)) {
       String indexed =
@@ -31,10 +24,6 @@ final class KeyProperties {
               .replaceAll(match -> match.group(1) != null ? "$1" : "[$2]");
       properties.put(withDots(indexed), EMPTY_VALUES.contains(value) ? "" : value);
     }
-  }
-
-  static boolean isEmptyInYaml(String value) {
-    return value.equals(EMPTY_MAP) || EMPTY_VALUES.contains(value);
   }
 
   static boolean isProperty(String name) {

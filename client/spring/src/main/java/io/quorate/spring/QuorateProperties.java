@@ -27,10 +27,9 @@ record QuorateProperties(
 
   record ConfigSettings(
       @DefaultValue("true") boolean enabled,
-      @DefaultValue("key-value") ConfigFormat format,
+      @DefaultValue("yaml-keys") ConfigFormat format,
       @DefaultValue("data") String dataKey,
       @DefaultValue(",") String profileSeparator,
-      @DefaultValue("false") boolean profilesLast,
       @DefaultValue("config") String prefix,
       @DefaultValue("application") String defaultContext,
       @Nullable String name,
@@ -41,7 +40,7 @@ record QuorateProperties(
   record HealthSettings(
       @Nullable String prefix,
       @DefaultValue("3s") Duration timeout,
-      @DefaultValue("true") boolean required) {}
+      @DefaultValue("false") boolean required) {}
 
   record TestSettings(
       @DefaultValue("false") boolean enabled, @DefaultValue Map<String, String> keys) {}
@@ -53,6 +52,10 @@ record QuorateProperties(
       // Otherwise the test would run against the application's real cluster.
       throw new IllegalStateException(
           "quorate.test.enabled is set too late; set it in the properties of @SpringBootTest");
+    }
+    if (!binder.bind("quorate.config.profiles-last", Boolean.class).orElse(true)) {
+      throw new IllegalStateException(
+          "quorate.config.profiles-last=false is not supported, because profiles always come last; remove it");
     }
     return properties;
   }

@@ -25,10 +25,14 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.ReflectionUtils;
 
 /** An application at a fake gateway. It uses only types that Spring Boot 3 and 4 share. */
 abstract class ApplicationFixture {
+  private static final String SHELL = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+
+  final Map<String, Object> variables = new HashMap<>();
   final ConfigGateway gateway = new ConfigGateway();
   final List<Class<?>> beans = new ArrayList<>(List.of(Shop.class));
   @TempDir Path directory;
@@ -83,12 +87,12 @@ abstract class ApplicationFixture {
     run(all.entrySet().stream().map(Object::toString).toArray(String[]::new));
   }
 
-  /** Starts with the files in the directory, and without the shell's variables. */
+  /** Starts with the files in the directory, and with {@link #variables} instead of the shell's. */
   void run(String... properties) {
     var environment = new StandardEnvironment();
     environment
         .getPropertySources()
-        .remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
+        .replace(SHELL, new SystemEnvironmentPropertySource(SHELL, variables));
     var application = new SpringApplication(beans.toArray(Class<?>[]::new));
     application.setEnvironment(environment);
     application.setDefaultProperties(

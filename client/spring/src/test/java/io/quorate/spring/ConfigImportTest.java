@@ -8,19 +8,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 
 final class ConfigImportTest extends ApplicationFixture {
   @Test
-  void profilesAndTheApplicationsOwnFolderOverrideTheSharedOne() {
+  void profilesOverrideAllPlainFolders() {
     gateway.commit(Map.of("config/application/a", "1", "config/application/b", "1"));
     gateway.commit(Map.of("config/application,prod/b", "2", "config/application,prod/c", "2"));
     gateway.commit(Map.of("config/shop/c", "3", "config/shop/d", "3"));
     gateway.commit(Map.of("config/shop,prod/d", "4", "config/shop,dev/a", "5"));
     start("quorate:", "spring.application.name=shop", "spring.profiles.active=prod");
-    assertThat(resolve("${a}${b}${c}${d}")).isEqualTo("1234");
+    assertThat(resolve("${a}${b}${c}${d}")).isEqualTo("1224");
   }
 
   @Test
@@ -49,7 +50,11 @@ final class ConfigImportTest extends ApplicationFixture {
   void anOptionalFolderArrivesAfterTheTokenIsRotated() throws Exception {
     Path file = Files.writeString(directory.resolve("token"), "revoked\n");
     gateway.commit(Map.of("shop/a", "1"));
-    start("optional:quorate:shop/", "quorate.token=", "quorate.token-file=" + file);
+    start(
+        "optional:quorate:shop/",
+        "quorate.token=",
+        "quorate.token-file=" + file,
+        "quorate.health.required=true");
     assertThat(health()).isEqualTo("DOWN");
     Files.writeString(file, "secret\n");
     assertThat(nextChange()).containsExactly("a");
@@ -89,13 +94,48 @@ final class ConfigImportTest extends ApplicationFixture {
   }
 
   @Test
+  void aTestCannotUseTheClusterOfTheShell() {
+    variables.putAll(Map.of("QUORATE_URL", gateway.url(), "QUORATE_TOKEN", "secret"));
+    assertThatThrownBy(() -> run("spring.config.import=quorate:shop/"))
+        .hasMessageContaining("can't use the cluster of QUORATE_URL");
+    assertThat(gateway.wasContacted).isFalse();
+
+    start("quorate:shop/");
+    assertThat(health()).isEqualTo("UP");
+  }
+
+  @Test
+  void outsideOfATestTheShellNamesTheCluster() {
+    gateway.commit(Map.of("shop/a", "1"));
+    variables.putAll(Map.of("QUORATE_URL", gateway.url(), "QUORATE_TOKEN", "secret"));
+    CompletableFuture.runAsync(
+            () -> run("spring.config.import=quorate:shop/"), Thread.ofPlatform()::start)
+        .join();
+    assertThat(resolve("${a}")).isEqualTo("1");
+  }
+
+  @Test
+  void pushedSettingsAreReadAsYaml() {
+    gateway.commit(Map.of("shop/admins", "[]", "shop/user", "null", "shop/hosts/0", "a"));
+    start("quorate:shop/");
+    assertThat(resolve("${admins}|${user}|${hosts[0]}")).isEqualTo("||a");
+  }
+
+  @Test
+  void anotherOrderOfProfilesFailsTheStart() {
+    assertThatThrownBy(() -> start("quorate:shop/", "quorate.config.profiles-last=false"))
+        .hasMessageContaining("profiles always come last");
+    start("quorate:shop/", "quorate.config.profiles-last=true");
+  }
+
+  @Test
   void theTestsRunUnderTheIntendedSpringBoot() {
     assertThat(SpringBootVersion.getVersion()).startsWith(System.getProperty("boot.major", "3"));
   }
 
   @Test
-  void aClusterThatIsNotRequiredLeavesTheApplicationInService() {
-    start("quorate:shop/", "quorate.health.required=false");
+  void aFailedHealthCheckLeavesTheApplicationInService() {
+    start("quorate:shop/");
     gateway.token = "another";
     assertThat(healthWithDetails()).startsWith("STALE").contains("unknown token");
   }

@@ -25,7 +25,7 @@ final class FolderParserTest {
     Map<String, KeyValue> keys = new TreeMap<>();
     values.forEach((name, value) ->
         keys.put(name, new KeyValue(name.getBytes(UTF_8), value.getBytes(UTF_8), 1, 1, 1)));
-    return new FolderParser(format, "data", List.of("application", "shop"), List.of("prod"), false)
+    return new FolderParser(format, "data", List.of("application", "shop"), List.of("prod"))
         .parse(keys);
   }
 
@@ -63,16 +63,9 @@ final class FolderParserTest {
   }
 
   @Test
-  void theDefaultFormatKeepsTextsAndWarnsOfThem() {
-    var state = read(ConfigFormat.KEY_VALUE, Map.of("home", "~", "to/[/a]", "b"));
-    assertThat(state.properties()).isEqualTo(Map.of("home", "~", "to.[/a]", "b"));
-    assertThat(state.warnings()).singleElement().asString().contains("yaml-keys", "key=home");
-  }
-
-  @Test
   void keysOfAnotherFormatGetAWarning() {
     var file = Map.of("application.yml", "a: 1");
-    assertThat(read(ConfigFormat.KEY_VALUE, file).warnings())
+    assertThat(read(ConfigFormat.YAML_KEYS, file).warnings())
         .singleElement()
         .asString()
         .contains("format=files", "key=application.yml");
@@ -82,9 +75,9 @@ final class FolderParserTest {
   }
 
   @Test
-  void onlyASingleLineLosesItsLineBreak() {
-    assertThat(parse(ConfigFormat.KEY_VALUE, Map.of("db/", "", "db/user", "$1\n", "pem", "a\nb\n")))
-        .isEqualTo(Map.of("db.user", "$1", "pem", "a\nb\n"));
+  void aValueKeepsItsText() {
+    assertThat(parse(ConfigFormat.YAML_KEYS, Map.of("db/", "", "db/user", "$1\n", "mode", "010")))
+        .isEqualTo(Map.of("db.user", "$1\n", "mode", "010"));
   }
 
   @Test

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProfileImportTest extends ApplicationFixture {
   @Test
@@ -51,35 +51,25 @@ final class ProfileImportTest extends ApplicationFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "key-value, false, shop",
-    "key-value, true, shared",
-    "files, false, shop",
-    "files, true, shared"
-  })
-  void aProfileInTheStoreOverridesTheProfilesFile(
-      String format, boolean profilesLast, String winner) throws IOException {
+  @ValueSource(strings = {"yaml-keys", "files"})
+  void aProfileInTheStoreOverridesTheProfilesFile(String format) throws IOException {
     gateway.commit(Map.of("config/shop,prod/a", "store", "config/shop-prod.yml", "a: store"));
     gateway.commit(Map.of("config/shop/b", "shop", "config/shop/c", "shop"));
     gateway.commit(Map.of("config/shop.yml", "{b: shop, c: shop}"));
     gateway.commit(
         Map.of("config/application,prod/c", "shared", "config/application-prod.yml", "c: shared"));
-    write(
-        "application",
-        importing("quorate:", gateway)
-            + "quorate.config.format=%s\nquorate.config.profiles-last=%s"
-                .formatted(format, profilesLast));
+    write("application", importing("quorate:", gateway) + "quorate.config.format=" + format);
     write("application-prod", "a=jar\nb=jar");
     runProd();
-    assertThat(resolve("${a} ${b} ${c}")).isEqualTo("store jar " + winner);
+    assertThat(resolve("${a} ${b} ${c}")).isEqualTo("store jar shared");
   }
 
   @Test
-  void aLaterImportOverridesTheProfileOfAnEarlierOne() throws IOException {
+  void theProfileOfAnEarlierImportOverridesALaterImport() throws IOException {
     gateway.commit(Map.of("base,prod/a", "base", "shop/a", "shop"));
     write("application", importing("quorate:base/,quorate:shop/", gateway));
     runProd();
-    assertThat(resolve("${a}")).isEqualTo("shop");
+    assertThat(resolve("${a}")).isEqualTo("base");
   }
 
   private void runProd() {
