@@ -5,7 +5,7 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    # New advisories appear without any commit.
+    # New advisories and releases of Java appear without any commit.
     - cron: '17 3 * * 1'
   workflow_dispatch:
 
@@ -76,6 +76,35 @@ jobs:
           name: logs-${{ matrix.suite }}
           path: '**/target/**/*.log'
           retention-days: 7
+
+  # The manual allows any Java from 25 on.
+  newest-java:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - id: newest
+        run: |
+          version=$(curl -fsSL --retry 3 https://api.adoptium.net/v3/info/available_releases | jq --exit-status .most_recent_feature_release)
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+      - uses: ./.github/actions/toolchains
+        with:
+          java-version: ${{ steps.newest.outputs.version }}
+      - name: Follow the README
+        run: |
+          awk '/^```/ { inside = /sh$/; next } inside' README.md >"$RUNNER_TEMP/readme.sh"
+          bash -ex "$RUNNER_TEMP/readme.sh" 2>&1 | tee "$RUNNER_TEMP/readme.log"
+          grep -qx hello "$RUNNER_TEMP/readme.log"
+          # The JVM warns of what a later release will block.
+          if grep -r --include '*.log' '^WARNING: ' "$RUNNER_TEMP/readme.log" data; then exit 1; fi
+      - name: Test the libraries
+        if: ${{ !cancelled() }}
+        run: mvn -B verify -pl client,client/junit,client/spring -am
 
   scan:
     runs-on: ubuntu-24.04

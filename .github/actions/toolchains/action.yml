@@ -1,12 +1,16 @@
 name: Toolchains
 description: Installs Java, Maven, Python, Node.js and Go.
+inputs:
+  java-version:
+    description: The feature release of Java.
+    default: '25'
 runs:
   using: composite
   steps:
     - uses: actions/setup-java@v6
       with:
         distribution: temurin
-        java-version: '25'
+        java-version: ${{ inputs.java-version }}
     - name: Install Maven
       shell: bash
       env:
@@ -21,7 +25,7 @@ runs:
     - uses: actions/setup-node@v7
       with:
         node-version: '26'
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       with:
         go-version: '1.27'
         cache: false
