@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.ConditionalUpdate;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.GatewayCommand;
 import io.quorate.cli.context.ResultCommand;
@@ -39,17 +40,22 @@ final class BackupScheduleCommands {
     public Integer call() {
       String tenant = subject.tenant();
       Admin admin = admin();
+      print(schedules(), List.of(ConditionalUpdate.retried(() -> set(admin, tenant))));
+      return ExitCode.OK;
+    }
+
+    private BackupScheduleInfo set(Admin admin, String tenant) {
       BackupScheduleInfo present =
           admin.call(new ListBackupSchedules()).stream()
               .filter(subject::has)
               .findFirst()
               .orElse(null);
-      BackupScheduleInfo set = admin.call(subject.schedule(schedule.request(tenant, present)));
+      BackupScheduleInfo set =
+          admin.call(subject.schedule(schedule.request(tenant, present), present));
       if (present != null) {
         shell.say(ScheduleOptions.changes(present, set));
       }
-      print(schedules(), List.of(set));
-      return ExitCode.OK;
+      return set;
     }
   }
 

@@ -40,9 +40,25 @@ final class ScheduleSubject {
     return schedule.tenant().equals(tenant()) && Objects.equals(schedule.group(), group);
   }
 
-  AdminRequest<BackupScheduleInfo> schedule(ScheduleBackups settings) {
+  /** The request that sets the schedule, if it is still as it was read. */
+  AdminRequest<BackupScheduleInfo> schedule(
+      ScheduleBackups settings, @Nullable BackupScheduleInfo read) {
+    String ifMatch = read == null ? null : read.etag();
+    String ifNoneMatch = read == null ? "*" : null;
     if (group == null) {
-      return settings;
+      return new ScheduleBackups(
+          settings.tenant(),
+          settings.cron(),
+          settings.timeZone(),
+          settings.keep(),
+          settings.keepDays(),
+          settings.keepWeeks(),
+          settings.keepMonths(),
+          settings.trial(),
+          settings.keepWithin(),
+          settings.priority(),
+          ifMatch,
+          ifNoneMatch);
     }
     return new ScheduleGroupBackups(
         group,
@@ -54,8 +70,8 @@ final class ScheduleSubject {
         settings.keepMonths(),
         settings.keepWithin(),
         settings.priority(),
-        null,
-        null,
+        ifMatch,
+        ifNoneMatch,
         settings.trial());
   }
 

@@ -84,8 +84,9 @@ final class SharedCaCommand extends CommandGroup {
     List<ClientCa> given = EtcdCommand.read(shell, Objects.requireNonNullElse(files, List.of()));
     Admin admin = options.admin();
     List<String> kept = given.stream().map(ClientCa::fingerprint).toList();
+    Optional<SharedCaInfo> shown = find(admin, name);
     String removed =
-        find(admin, name).stream()
+        shown.stream()
             .flatMap(current -> current.certificates().stream())
             .filter(ca -> !kept.contains(ca.fingerprint()))
             .map(ClientCaInfo::subject)
@@ -97,7 +98,11 @@ final class SharedCaCommand extends CommandGroup {
       throw new DryRun.End("This removes no certificate.");
     }
     String pem = none ? null : given.stream().map(ClientCa::pem).collect(Collectors.joining());
-    options.print(admin.call(new SetSharedCa(name, pem, takeOver)), SharedCaCommand::text);
+    // The confirmation covers only the certificates that were read.
+    String etag = shown.map(SharedCaInfo::etag).orElse(null);
+    options.print(
+        admin.call(new SetSharedCa(name, pem, takeOver, etag, shown.isEmpty() ? "*" : null)),
+        SharedCaCommand::text);
   }
 
   @Command(

@@ -2,10 +2,12 @@ package io.quorate.cli.tenant;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.ConditionalUpdate;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.StorageQuota;
+import io.quorate.client.admin.TenantInfo;
 import io.quorate.client.admin.TenantRates;
 import io.quorate.client.admin.TenantRequests.UpdateTenant;
 import io.quorate.client.admin.TenantUsage;
@@ -65,25 +67,30 @@ public final class QuotaCommand extends CommandGroup {
               paramLabel = "N",
               description = "Usage in percent at which a warning is raised.")
           @Nullable Integer warnPercent) {
+    boolean setsQuota = quota.maxBytes != null || quota.maxKeys != null || warnPercent != null;
     UsageChecks.check(
-        quota.maxBytes != null
-            || quota.maxKeys != null
-            || warnPercent != null
-            || rates.changes() != null,
+        setsQuota || rates.changes() != null,
         "nothing to set: give --max-bytes, --max-keys, --warn-percent or a rate limit");
     Admin admin = options.admin();
-    StorageQuota next = quota.over(admin.tenant(tenant).quota(), warnPercent);
+    TenantInfo changed =
+        ConditionalUpdate.retried(() -> {
+          if (!setsQuota) {
+            return admin.call(new UpdateTenant(tenant, null, null, rates.changes()));
+          }
+          // The request replaces the whole quota.
+          TenantInfo current = admin.tenant(tenant);
+          StorageQuota next =
+              Objects.requireNonNullElse(
+                  quota.over(current.quota(), warnPercent), new StorageQuota(null, null, null));
+          return admin.call(
+              new UpdateTenant(tenant, null, next, rates.changes(), null, current.etag()));
+        });
     shell.warnIfIgnored(
-        next == null && warnPercent != null, "--warn-percent", "the tenant has no storage quota");
+        changed.quota() == null && warnPercent != null,
+        "--warn-percent",
+        "the tenant has no storage quota");
     options.print(
-        rates.changes() == null
-            ? admin.setQuota(tenant, next)
-            : admin.call(
-                new UpdateTenant(
-                    tenant,
-                    null,
-                    Objects.requireNonNullElse(next, new StorageQuota(null, null, null)),
-                    rates.changes())),
+        changed,
         info ->
             info.name()
                 + (info.quota() == null

@@ -110,7 +110,7 @@ public final class TenantCommand extends CommandGroup {
         historyWindow != null || etcd != null, "give --history-window, --etcd or --no-etcd");
     @Nullable String window = CLUSTERS.equals(historyWindow) ? "" : historyWindow;
     options.print(
-        options.admin().call(new UpdateTenant(tenant.name, window, null, null, etcd)),
+        options.admin().call(new UpdateTenant(tenant.name, window, null, null, etcd, null)),
         info ->
             info.name()
                 + (window == null ? "" : " can read back: " + window(info))

@@ -3,6 +3,7 @@ package io.quorate.model.catalog;
 import com.google.protobuf.MessageLite;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.bytes.Sha256;
@@ -11,7 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Entity tags of definitions, issuers, schedules and rights: hashes of their content. Pure. */
+/** Entity tags of definitions, settings, schedules and rights: hashes of their content. Pure. */
 public final class DefinitionTags {
   private static final int TAG_BYTES = 16;
 
@@ -32,6 +33,21 @@ public final class DefinitionTags {
   /** The content of a schedule, without what changes when it runs. */
   public static BackupSchedule settings(BackupSchedule schedule) {
     return schedule.toBuilder().clearNextAtMs().clearLastAtMs().clearFailed().build();
+  }
+
+  /** The identity of a tenant, and the settings that an update can change. */
+  public static TenantRecord settings(TenantRecord tenant) {
+    return TenantRecord.newBuilder()
+        .setTenantId(tenant.getTenantId())
+        .setHistoryWindowMs(tenant.getHistoryWindowMs())
+        .setStorageQuota(tenant.getStorageQuota())
+        .setRates(tenant.getRates())
+        .setEtcd(EtcdTenants.isServed(tenant))
+        .build();
+  }
+
+  public static ClusterRecord leaderZones(ClusterRecord cluster) {
+    return ClusterRecord.newBuilder().addAllLeaderZones(cluster.getLeaderZonesList()).build();
   }
 
   /** The identity and the rights of a user, without what a sign-in or a new password changes. */

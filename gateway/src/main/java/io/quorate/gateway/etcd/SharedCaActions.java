@@ -16,6 +16,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.SharedCaChange;
 import io.quorate.internal.v1.SharedCaRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.model.catalog.DefinitionTags;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.SharedCas;
 import io.vertx.core.Future;
@@ -50,7 +51,10 @@ record SharedCaActions(CatalogSource catalogs, CatalogClient client) {
         SharedCaChange.Put.newBuilder()
             .addAllCertificates(EtcdAccessRoutes.certificates(request.pem()))
             .setTakeOver(Boolean.TRUE.equals(request.takeOver()));
-    return change(call, named(request.authority()).setPut(put))
+    return change(
+            call,
+            ActionRoutes.conditional(request.ifMatch(), request.ifNoneMatch()),
+            named(request.authority()).setPut(put))
         .map(system -> describe(SharedCas.of(system).find(request.authority()).orElseThrow()));
   }
 
@@ -73,9 +77,14 @@ record SharedCaActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   private Future<TenantRecord> change(Call<?> call, SharedCaChange.Builder change) {
+    return change(call, CatalogChange.newBuilder(), change);
+  }
+
+  private Future<TenantRecord> change(
+      Call<?> call, CatalogChange.Builder conditions, SharedCaChange.Builder change) {
     FormatLevel.FLEET.require(catalogs.current(), "a shared client CA");
     return client
-        .change(call.actor(), CatalogChange.newBuilder().setSharedCa(change))
+        .change(call.actor(), conditions.setSharedCa(change))
         .map(CatalogChanged::getTenant);
   }
 
@@ -87,7 +96,8 @@ record SharedCaActions(CatalogSource catalogs, CatalogClient client) {
         catalogs.current().getTenantsList().stream()
             .flatMap(tenant -> bindings(tenant, only))
             .sorted(Comparator.comparing(CaBindingInfo::commonName))
-            .toList());
+            .toList(),
+        DefinitionTags.of(ca));
   }
 
   /** A tenant's bindings to these authorities. */

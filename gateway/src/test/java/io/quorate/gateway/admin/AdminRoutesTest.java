@@ -312,7 +312,9 @@ final class AdminRoutesTest {
   @Test
   void tenantsAreListedAndGivenLessHistory() {
     JsonObject tenant = json(get("/admin/v1/tenants")).getJsonArray("items").getJsonObject(0);
-    assertThat(tenant)
+    JsonObject untagged = tenant.copy();
+    assertThat(untagged.remove("etag")).asString().matches("\"[0-9a-f]{32}\"");
+    assertThat(untagged)
         .isEqualTo(
             new JsonObject(
                 """

@@ -12,7 +12,9 @@ public interface SharedCaRequests {
   record SharedCaInfo(
       String name,
       @Schema("Several during a rotation") List<ClientCaInfo> certificates,
-      @Schema("Sorted by common name") List<CaBindingInfo> bindings) {
+      @Schema("Sorted by common name") List<CaBindingInfo> bindings,
+      @Schema("For `If-Match` in a change of its certificates") @Nullable String etag)
+      implements Tagged {
     public SharedCaInfo {
       certificates = Lists.copyOrEmpty(certificates);
       bindings = Lists.copyOrEmpty(bindings);
@@ -38,7 +40,9 @@ public interface SharedCaRequests {
       @Schema(value = "1 to 63 of a-z, 0-9 and -", example = "kamaji") String authority,
       @Schema(value = "Up to 4 certificates in PEM form; absent: none", maxLength = 24_000)
           @Nullable String pem,
-      @Schema("Whether to end a tenant's reservation of an authority") @Nullable Boolean takeOver)
+      @Schema("Whether to end a tenant's reservation of an authority") @Nullable Boolean takeOver,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch,
+      @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch)
       implements AdminRequest<SharedCaInfo> {}
 
   @AdminRoute(

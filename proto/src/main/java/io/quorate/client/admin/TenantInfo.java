@@ -25,126 +25,13 @@ public record TenantInfo(
     @Schema("The groups that have its keys") List<String> groups,
     @Schema("Whether etcd's API serves it") Boolean etcd,
     @Schema("The shards, such as `0-3,7`, that don't serve because a recovery has lost their keys")
-        @Nullable String lostShards) {
+        @Nullable String lostShards,
+    @Schema("For `If-Match` in a change of its settings") @Nullable String etag)
+    implements Tagged {
   public TenantInfo {
     allowedGroups = Lists.copyOrEmpty(allowedGroups);
     groups = Lists.copyOrEmpty(groups);
     // An older gateway does not report it.
     etcd = Objects.requireNonNullElse(etcd, shards == 1);
-  }
-
-  /** Without lost shards. */
-  public TenantInfo(
-      String name,
-      int tenantId,
-      String state,
-      int shards,
-      String createdAt,
-      @Nullable String historyWindow,
-      @Nullable StorageQuota quota,
-      @Nullable TenantRates rates,
-      List<String> allowedGroups,
-      @Nullable String removedAt,
-      @Nullable String expiresAt,
-      List<String> groups,
-      Boolean etcd) {
-    this(
-        name,
-        tenantId,
-        state,
-        shards,
-        createdAt,
-        historyWindow,
-        quota,
-        rates,
-        allowedGroups,
-        removedAt,
-        expiresAt,
-        groups,
-        etcd,
-        null);
-  }
-
-  /** With the default of {@code etcd}. */
-  public TenantInfo(
-      String name,
-      int tenantId,
-      String state,
-      int shards,
-      String createdAt,
-      @Nullable String historyWindow,
-      @Nullable StorageQuota quota,
-      @Nullable TenantRates rates,
-      List<String> allowedGroups,
-      @Nullable String removedAt,
-      @Nullable String expiresAt,
-      List<String> groups) {
-    this(
-        name,
-        tenantId,
-        state,
-        shards,
-        createdAt,
-        historyWindow,
-        quota,
-        rates,
-        allowedGroups,
-        removedAt,
-        expiresAt,
-        groups,
-        shards == 1);
-  }
-
-  /** Without its groups. */
-  public TenantInfo(
-      String name,
-      int tenantId,
-      String state,
-      int shards,
-      String createdAt,
-      @Nullable String historyWindow,
-      @Nullable StorageQuota quota,
-      @Nullable TenantRates rates,
-      List<String> allowedGroups,
-      @Nullable String removedAt,
-      @Nullable String expiresAt) {
-    this(
-        name,
-        tenantId,
-        state,
-        shards,
-        createdAt,
-        historyWindow,
-        quota,
-        rates,
-        allowedGroups,
-        removedAt,
-        expiresAt,
-        List.of());
-  }
-
-  /** Without rates. */
-  public TenantInfo(
-      String name,
-      int tenantId,
-      String state,
-      int shards,
-      String createdAt,
-      @Nullable String historyWindow,
-      @Nullable StorageQuota quota,
-      List<String> allowedGroups,
-      @Nullable String removedAt) {
-    this(
-        name,
-        tenantId,
-        state,
-        shards,
-        createdAt,
-        historyWindow,
-        quota,
-        null,
-        allowedGroups,
-        removedAt,
-        null);
   }
 }

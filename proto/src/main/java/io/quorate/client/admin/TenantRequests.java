@@ -131,15 +131,16 @@ public interface TenantRequests {
       @Schema(value = "Replaces the whole quota; null: no limits", clearable = true)
           @Nullable StorageQuota quota,
       @Schema(value = "null removes all rate limits", clearable = true) @Nullable TenantRates rates,
-      @Schema("Whether etcd's API serves it, which needs one shard") @Nullable Boolean etcd)
+      @Schema("Whether etcd's API serves it, which needs one shard") @Nullable Boolean etcd,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
       implements AdminRequest<TenantInfo> {
-    /** Creates a request that leaves {@code etcd} unchanged. */
+    /** Creates an unconditional request that leaves {@code etcd} unchanged. */
     public UpdateTenant(
         String tenant,
         @Nullable String historyWindow,
         @Nullable StorageQuota quota,
         @Nullable TenantRates rates) {
-      this(tenant, historyWindow, quota, rates, null);
+      this(tenant, historyWindow, quota, rates, null, null);
     }
   }
 

@@ -4,6 +4,7 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.op.VersionRules;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Requests for the rules that keep versions of keys. Owners can use their own tenant's. */
 @RequiredPermission(Permission.USERS_MANAGE)
@@ -24,8 +25,15 @@ public interface VersionRuleRequests {
       @Schema(example = "default") String tenant,
       @Schema(value = "Empty: all keys", example = "\"config/\"") byte[] prefix,
       @Schema(value = VersionRuleInfo.VERSIONS, maximum = VersionRules.MAX_VERSIONS, example = "10")
-          int versions)
+          int versions,
+      @Schema(value = "Change it only if it exists", values = "*") @Nullable String ifMatch,
+      @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch)
       implements AdminRequest<VersionRuleInfo> {
+    /** Creates an unconditional request. */
+    public SetVersionRule(String tenant, byte[] prefix, int versions) {
+      this(tenant, prefix, versions, null, null);
+    }
+
     @Override
     public String toString() {
       return RecordText.of(this);

@@ -2,6 +2,7 @@ package io.quorate.client.admin;
 
 import io.quorate.proto.auth.Permission;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Requests for the zones in which the leaders of all groups should be. */
 public interface ZoneRequests {
@@ -13,7 +14,9 @@ public interface ZoneRequests {
   /** The preferred and the actual zones of the leaders. */
   record LeaderZones(
       @Schema("The best first; empty: leaders are spread over all nodes") List<String> zones,
-      @Schema("Every zone that has a node") List<ZoneInfo> placement) {}
+      @Schema("Every zone that has a node") List<ZoneInfo> placement,
+      @Schema("For `If-Match` in a change of the zones") @Nullable String etag)
+      implements Tagged {}
 
   /** One zone. */
   record ZoneInfo(
@@ -30,6 +33,12 @@ public interface ZoneRequests {
       status = 204)
   record SetLeaderZones(
       @Schema(value = "Zones of nodes, the best first; empty: no preference", example = "a")
-          List<String> zones)
-      implements AdminRequest<Void> {}
+          List<String> zones,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
+      implements AdminRequest<Void> {
+    /** Creates an unconditional request. */
+    public SetLeaderZones(List<String> zones) {
+      this(zones, null);
+    }
+  }
 }

@@ -10,10 +10,10 @@ import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.admin.health.ClusterView;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.SetLeaderZonesRequest;
+import io.quorate.model.catalog.DefinitionTags;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.placement.ZonePreference;
 import io.quorate.proto.error.QuorateException;
@@ -42,7 +42,9 @@ public record ZoneActions(
     FormatLevel.OPERATIONS.require(catalogs.current(), "setting leader zones");
     SetLeaderZonesRequest request = SetLeaderZonesRequest.newBuilder().addAllZones(zones).build();
     return client
-        .change(call.actor(), CatalogChange.newBuilder().setSetLeaderZones(request))
+        .change(
+            call.actor(),
+            ActionRoutes.conditional(call.request().ifMatch(), null).setSetLeaderZones(request))
         .mapEmpty();
   }
 
@@ -52,7 +54,8 @@ public record ZoneActions(
         catalog.getCluster().getLeaderZonesList(),
         ZonePreference.zonesOf(catalog.getNodesList()).stream()
             .map(zone -> describe(zone, catalog, view.groups()))
-            .toList());
+            .toList(),
+        DefinitionTags.of(DefinitionTags.leaderZones(catalog.getCluster())));
   }
 
   private static ZoneInfo describe(String zone, CatalogView catalog, List<GroupInfo> groups) {

@@ -29,6 +29,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UndeleteTenantRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
 import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.DefinitionTags;
 import io.quorate.model.catalog.EtcdTenants;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.LostShards;
@@ -126,7 +127,9 @@ public record TenantActions(
     var update =
         settings(request.historyWindow(), request.quota(), request.rates(), request.etcd());
     return change(
-        call, CatalogChange.newBuilder().setUpdateTenant(update.setName(request.tenant())));
+        call,
+        ActionRoutes.conditional(request.ifMatch(), null)
+            .setUpdateTenant(update.setName(request.tenant())));
   }
 
   /** Builds an update in which null settings stay unchanged. */
@@ -197,7 +200,6 @@ public record TenantActions(
   }
 
   private TenantInfo info(TenantRecord tenant) {
-
     long windowMs = tenant.getHistoryWindowMs();
     long removeAtMs = tenant.getRemoveAtMs();
     return new TenantInfo(
@@ -214,7 +216,8 @@ public record TenantActions(
         Timestamps.orNull(tenant.getExpiresAtMs()),
         catalogs.tenants().groups(tenant.getTenantId()),
         EtcdTenants.isServed(tenant),
-        LostShards.isDamaged(tenant) ? LostShards.text(tenant) : null);
+        LostShards.isDamaged(tenant) ? LostShards.text(tenant) : null,
+        DefinitionTags.of(DefinitionTags.settings(tenant)));
   }
 
   private static String state(TenantRecord tenant) {

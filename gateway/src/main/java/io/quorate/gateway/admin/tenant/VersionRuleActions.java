@@ -30,7 +30,10 @@ public record VersionRuleActions(CatalogSource catalogs, CatalogClient client) {
     routes.serve(
         DeleteVersionRule.class,
         call ->
-            submit(call, change(call, call.request().tenant(), call.request().prefix()))
+            submit(
+                    call,
+                    change(call, call.request().tenant(), call.request().prefix()),
+                    CatalogChange.newBuilder())
                 .mapEmpty());
   }
 
@@ -48,7 +51,10 @@ public record VersionRuleActions(CatalogSource catalogs, CatalogClient client) {
 
   private Future<VersionRuleInfo> set(Call<SetVersionRule> call) {
     SetVersionRule rule = call.request();
-    return submit(call, change(call, rule.tenant(), rule.prefix()).setVersions(rule.versions()))
+    return submit(
+            call,
+            change(call, rule.tenant(), rule.prefix()).setVersions(rule.versions()),
+            ActionRoutes.conditional(rule.ifMatch(), rule.ifNoneMatch()))
         .map(new VersionRuleInfo(rule.prefix(), rule.versions()));
   }
 
@@ -61,7 +67,8 @@ public record VersionRuleActions(CatalogSource catalogs, CatalogClient client) {
         .setPrefix(ByteString.copyFrom(prefix));
   }
 
-  private Future<CatalogChanged> submit(Call<?> call, ChangeVersionRuleRequest.Builder change) {
-    return client.change(call.actor(), CatalogChange.newBuilder().setChangeVersionRule(change));
+  private Future<CatalogChanged> submit(
+      Call<?> call, ChangeVersionRuleRequest.Builder change, CatalogChange.Builder conditions) {
+    return client.change(call.actor(), conditions.setChangeVersionRule(change));
   }
 }

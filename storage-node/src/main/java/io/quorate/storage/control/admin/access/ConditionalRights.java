@@ -3,19 +3,22 @@ package io.quorate.storage.control.admin.access;
 import com.google.protobuf.MessageLite;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.ChangeVersionRuleRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.UserRecord;
+import io.quorate.model.access.Principal;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.DefinitionTags;
+import io.quorate.model.catalog.SharedCas;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Checks the {@code If-Match} of a change of a role, a user or a tenant's client CAs. Issuers,
- * schedules and definitions check their own. Pure.
+ * Checks the conditions of a change of a role, a user, client CAs, a tenant's settings, a version
+ * rule or the leader zones. Issuers, schedules and definitions check their own. Pure.
  */
 public final class ConditionalRights {
   private ConditionalRights() {}
@@ -26,10 +29,12 @@ public final class ConditionalRights {
    */
   public static CatalogChanged apply(
       CatalogChange change, CatalogTransaction catalog, Supplier<CatalogChanged> plan) {
-    Optional<? extends MessageLite> before =
-        change.getIfMatch().isEmpty() ? Optional.empty() : tagged(change, catalog);
-    // These changes create no rights where there are none, and fail by themselves.
-    if (before.isEmpty()) {
+    if (change.getIfMatch().isEmpty() && !change.getIfAbsent()) {
+      return plan.get();
+    }
+    Optional<? extends MessageLite> before = tagged(change, catalog);
+    // The other changes create no rights where there are none, and fail by themselves.
+    if (before.isEmpty() && !change.getSharedCa().hasPut() && !change.hasChangeVersionRule()) {
       return plan.get();
     }
     CatalogChanged changed;
@@ -60,6 +65,19 @@ public final class ConditionalRights {
       return user(identity.getTenantId(), identity.getDeleteUser().getUsername(), catalog);
     } else if (change.getUpdateTenant().hasClientCas()) {
       return catalog.findTenant(change.getUpdateTenant().getName()).map(DefinitionTags::clientCas);
+    } else if (change.hasUpdateTenant()) {
+      return catalog.findTenant(change.getUpdateTenant().getName()).map(DefinitionTags::settings);
+    } else if (change.getSharedCa().hasPut()) {
+      return SharedCas.of(catalog.tenant(Principal.SYSTEM_TENANT))
+          .find(change.getSharedCa().getName());
+    } else if (change.hasChangeVersionRule()) {
+      ChangeVersionRuleRequest wanted = change.getChangeVersionRule();
+      return catalog.findTenant(wanted.getTenant()).stream()
+          .flatMap(tenant -> tenant.getVersionRulesList().stream())
+          .filter(rule -> rule.getPrefix().equals(wanted.getPrefix()))
+          .findFirst();
+    } else if (change.hasSetLeaderZones()) {
+      return Optional.of(DefinitionTags.leaderZones(catalog.cluster()));
     }
     return Optional.empty();
   }
