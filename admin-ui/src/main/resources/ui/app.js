@@ -96,7 +96,7 @@ class App extends LitElement {
   }
 
   sessionChanged() {
-    if (!this.session.user) this.changesPassword = false;
+    if (!this.session.user) this.changesPassword = this.finding = false;
     if (!this.session.user || this.session.expired) this.switchesTenant = false;
     if (!this.session.isStaff()) {
       this.live.stop('off'); // users see their tenant, and not the cluster

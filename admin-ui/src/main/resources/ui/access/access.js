@@ -3,7 +3,7 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ifMatchKnown, request } from '../api/api.js';
-import { quoted } from '../api/commands.js';
+import { options, quoted } from '../api/commands.js';
 import { withName } from '../api/names.js';
 import { grantText } from '../api/rights.js';
 import { plainAction } from '../components/actions.js';
@@ -12,7 +12,7 @@ import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
 import { createKeyAction } from './api-keys.js';
 import { expiryCell } from './key-expiry.js';
-import { rolesField } from './roles.js';
+import { rolesField, withGrants } from './roles.js';
 import './etcd.js';
 import './shared-cas.js';
 
@@ -129,7 +129,8 @@ class Access extends Page {
         'Leave the password empty to generate a one-time password, which the user changes at the first sign-in.',
         'POST',
         this.path('users'),
-        `user create USER --role ROLE${this.of()}`,
+        ({ username = 'USERNAME', roles = 'ROLE', password, service_account }) =>
+          `user create ${quoted(username)}${options({ role: roles, password_file: password && 'FILE', service_account })}${this.of()}`,
         {
           done: (user) => `${user.service_account ? 'Service account' : 'User'} ${user.username} created`,
           body: {},
@@ -159,7 +160,7 @@ class Access extends Page {
         'The change takes effect immediately.',
         'PATCH',
         this.path(`users/${encodeURIComponent(user.username)}`),
-        `user update ${user.username} --role ROLE${this.of()}`,
+        ({ roles }) => `user update ${quoted(user.username)}${options({ role: roles, no_roles: !roles })}${this.of()}`,
         {
           done: `Roles of ${user.username} saved`,
           headers: ifMatchKnown(user.etag),
@@ -249,7 +250,7 @@ class Access extends Page {
         'A role grants read or write access to key prefixes.',
         'POST',
         this.path('roles'),
-        `role create ROLE --read PREFIX${this.of()}`,
+        ({ name = 'NAME', grants }) => withGrants(`role create ${quoted(name)}${this.of()}`, grants),
         {
           done: (role) => `Role ${role.name} created`,
           body: {},
@@ -267,7 +268,7 @@ class Access extends Page {
         'The change applies to all its users within about a second.',
         'PUT',
         this.path(`roles/${encodeURIComponent(name)}`),
-        `role update ${name} --read PREFIX${this.of()}`,
+        (members) => withGrants(`role update ${name}${this.of()}`, members.grants),
         {
           done: `Role ${name} saved`,
           headers: ifMatchKnown(etag),

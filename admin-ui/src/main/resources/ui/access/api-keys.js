@@ -2,7 +2,7 @@
 // The dialog that creates an API key, for an existing user or together with a new service account.
 
 import { ifMatchKnown, request } from '../api/api.js';
-import { curl, quoted } from '../api/commands.js';
+import { curl, options, quoted } from '../api/commands.js';
 
 /** Not the name of any user who can have a key. */
 const NEW_ACCOUNT = ':new';
@@ -89,16 +89,16 @@ export function createKeyAction(page, users, rolesField) {
       }
       return request('POST', page.path('api-keys'), key);
     },
-    commands: (members) => {
+    cli: (members) => {
       const { account, key } = bodies(members);
-      const cli = `quorate api-key create ${quoted(key.name)} --user ${quoted(key.username)} --expires-in ${key.expires_in}${page.of()}`;
+      const ofKey = `api-key create ${quoted(key.name)}${options({ user: key.username, expires_in: key.expires_in })}${page.of()}`;
+      if (!account) return ofKey;
+      return `user create ${quoted(account.username)} --service-account${options({ role: account.roles })}${page.of()} && quorate ${ofKey}`;
+    },
+    curl: (members) => {
+      const { account, key } = bodies(members);
       const ofKey = curl('POST', page.path('api-keys'), key);
-      if (!account) return { cli, curl: ofKey };
-      const roles = account.roles.map((/** @type {string} */ role) => ` --role ${role}`).join('');
-      return {
-        cli: `quorate user create ${quoted(account.username)} --service-account${roles}${page.of()} && ${cli}`,
-        curl: `${curl('POST', page.path('users'), account)} && ${ofKey}`,
-      };
+      return account ? `${curl('POST', page.path('users'), account)} && ${ofKey}` : ofKey;
     },
   };
 }

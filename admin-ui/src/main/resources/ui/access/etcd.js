@@ -3,7 +3,7 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { asApiError, ifMatchKnown, request } from '../api/api.js';
-import { curl } from '../api/commands.js';
+import { options } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
@@ -97,7 +97,8 @@ class Etcd extends Page {
         'Clients with a certificate from this certificate authority sign in as the user in its common name (CN).',
         'PUT',
         this.path('etcd/client-cas'),
-        `etcd trust --add FILE${this.of()}`,
+        ({ proof, take_over }) =>
+          `etcd trust --add FILE${options({ proof: proof && 'PROOF_FILE', take_over })}${this.of()}`,
         {
           done: 'Client CA added',
           body: {},
@@ -117,10 +118,8 @@ class Etcd extends Page {
                   required: true,
                 },
           ],
-          commands: {
-            cli: `quorate etcd trust --add FILE${this.of()}`,
-            curl: curl('PUT', this.path('etcd/client-cas'), { pem: `${pemWithout(present)}PEM` }, this.condition()),
-          },
+          headers: this.condition(),
+          shape: ({ pem, ...others }) => ({ ...others, pem: pemWithout(present) + pem }),
           send: ({ pem, ...others }) => this.replaceAuthorities((current) => pemWithout(current) + pem, others),
         },
       ),

@@ -3,7 +3,7 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ifMatch, request } from '../api/api.js';
-import { curl, quoted } from '../api/commands.js';
+import { options, quoted } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
@@ -57,24 +57,17 @@ const settingFields = (issuer) => [
   },
 ];
 
-/** A field that was cleared must be sent too. @param {Record<string, any>} members */
-const settings = (members) => ({ scopes: [], single_sign_on: false, ...members });
-
-/** @param {Record<string, any>} members */
-const settingOptions = ({
-  url = 'URL',
-  audience = 'AUDIENCE',
-  username_claim: claim = 'CLAIM',
-  scopes,
-  single_sign_on: isOffered,
-}) =>
-  `--issuer-url ${quoted(url)} --audience ${quoted(audience)} --username-claim ${quoted(claim)}${
-    scopes ? ` --scope ${quoted(scopes.join())}` : ''
-  }${isOffered ? ' --single-sign-on' : ''}`;
+/** The CLI can't clear the scopes, so it names the default ones. @param {Record<string, any>} members */
+const settingOptions = ({ url, scopes, single_sign_on: isOffered, ...others }) =>
+  options({
+    issuer_url: url,
+    ...others,
+    scope: scopes === null ? ['profile', 'email'] : scopes,
+    [isOffered === null ? 'no_single_sign_on' : 'single_sign_on']: isOffered !== undefined,
+  });
 
 /** @returns {Action} */
 function createAction() {
-  const headers = { 'If-None-Match': '*' };
   return {
     title: 'Add an issuer',
     act: 'Add the issuer',
@@ -82,39 +75,34 @@ function createAction() {
     effect: 'An issuer is an OpenID Connect provider. Its users can sign in once you have added a grant for them.',
     method: 'PUT',
     path: `${PATH}/`,
-    headers,
+    headers: { 'If-None-Match': '*' },
     taken: (name) => `The issuer ${name} exists. Choose another name, or edit that issuer.`,
     input: { label: 'Name' },
     fields: settingFields(),
-    commands: (members) => ({
-      cli: `quorate issuer create NAME ${settingOptions(members)}`,
-      curl: curl('PUT', `${PATH}/NAME`, members, headers),
-    }),
+    cli: (members, name) => `issuer create ${quoted(name)}${settingOptions(members)}`,
   };
 }
 
 /** @param {Issuer} issuer @returns {Action} */
 function editAction(issuer) {
-  const path = `${PATH}/${issuer.name}`;
-  const headers = ifMatch(issuer.etag);
   return {
     title: `Edit the issuer ${issuer.name}`,
     act: 'Save the issuer',
     done: `Issuer ${issuer.name} saved`,
     effect: 'The grants are kept.',
     method: 'PATCH',
-    path,
-    headers,
+    path: `${PATH}/${issuer.name}`,
+    headers: ifMatch(issuer.etag),
     fields: settingFields(issuer),
-    shape: settings,
-    warning: ({ url }) =>
-      url && url !== issuer.url && issuer.grants.length > 0
-        ? `Users of the new URL inherit ${plural(issuer.grants.length, 'grant')}.`
-        : '',
-    commands: (members) => ({
-      cli: `quorate issuer update ${issuer.name} ${settingOptions(members)}${members.single_sign_on ? '' : ' --no-single-sign-on'}`,
-      curl: curl('PATCH', path, settings(members), headers),
+    sendsChanges: true,
+    shape: (changes) => ({
+      ...changes,
+      ...(changes.scopes === null && { scopes: [] }),
+      ...(changes.single_sign_on === null && { single_sign_on: false }),
     }),
+    warning: ({ url }) =>
+      url && issuer.grants.length > 0 ? `Users of the new URL inherit ${plural(issuer.grants.length, 'grant')}.` : '',
+    cli: (changes) => `issuer update ${issuer.name}${settingOptions(changes)}`,
   };
 }
 
@@ -151,13 +139,8 @@ function grantAction({ name }, tenants) {
     ],
     shape: (grant) => ({ add_grants: [grant] }),
     warning: ({ tenant }) => (tenant === 'system' ? 'These roles apply to the whole cluster.' : ''),
-    commands: (members) => {
-      const grant = { claim: 'CLAIM', value: 'VALUE', tenant: 'TENANT', roles: ['ROLE'], ...members };
-      return {
-        cli: `quorate issuer update ${name} --add-grant ${quoted(grantText(grant))}`,
-        curl: curl('PATCH', path, { add_grants: [grant] }),
-      };
-    },
+    cli: ({ claim, value, tenant, roles = ['ROLE'] }) =>
+      `issuer update ${name} --add-grant ${quoted(grantText({ claim, value, tenant, roles }))}`,
   };
 }
 

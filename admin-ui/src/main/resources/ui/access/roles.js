@@ -1,6 +1,7 @@
 // @ts-check
-// The choice of roles in a dialog.
+// Roles in a dialog: the choice among them, and their grants as options of the CLI.
 
+import { options, quoted } from '../api/commands.js';
 import { grantText } from '../api/rights.js';
 
 const TENANT_ROLES = [
@@ -35,4 +36,19 @@ export function rolesField(tenant, custom, chosen = []) {
     value: chosen.join(),
     choices: tenant === 'system' ? STAFF_ROLES : [...TENANT_ROLES, ...choices],
   };
+}
+
+/**
+ * A command that ends with the grants of a role; empty if the CLI has no option for one, such as a binary prefix.
+ * @param {string} command @param {Api['KeyGrant'][]} [grants]
+ */
+export function withGrants(command, grants = []) {
+  const all = grants.flatMap(({ verbs, prefix, start = '', end }) =>
+    verbs.map((verb) => {
+      if (typeof prefix === 'string') return options(prefix ? { [verb]: prefix } : { [`${verb}_all`]: true });
+      const isRange = !prefix && typeof start === 'string' && typeof end === 'string';
+      return isRange ? ` --${verb}-range ${quoted(start)} ${quoted(end)}` : '';
+    }),
+  );
+  return all.includes('') ? '' : command + all.join('');
 }

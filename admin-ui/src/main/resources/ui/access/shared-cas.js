@@ -2,8 +2,8 @@
 // The client CAs that serve many tenants at the etcd port, and the common names that are bound to tenants.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { ApiError, request } from '../api/api.js';
-import { curl, quoted } from '../api/commands.js';
+import { ifMatchKnown, request } from '../api/api.js';
+import { options, quoted } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
@@ -94,8 +94,9 @@ class SharedCas extends Page {
           ? 'The bindings stay. Clients of a certificate that you remove lose their access at once.'
           : 'Its certificates sign in to the tenant that you bind their common name (CN) to.',
         'PUT',
-        `${PATH}/${name}`,
-        `etcd shared-ca set ${name} FILE`,
+        PATH,
+        ({ name: typed = name, pem, take_over }) =>
+          `etcd shared-ca set ${quoted(typed)} ${pem ? 'FILE' : '--none'}${options({ take_over })}`,
         {
           done: 'Shared CA saved',
           body: {},
@@ -110,16 +111,10 @@ class SharedCas extends Page {
             },
             { label: 'Take over a CA that a tenant has removed', member: 'take_over', kind: 'check' },
           ],
-          commands: {
-            cli: `quorate etcd shared-ca set ${name} FILE`,
-            curl: curl('PUT', `${PATH}/${name}`, { pem: 'PEM' }),
-          },
-          send: async ({ name: typed, ...body }) => {
-            const { items } = await request('GET', '/admin/v1/etcd/shared-cas');
-            if (items.some((other) => other.name === typed))
-              throw new ApiError(409, 'conflict', 'A shared CA with this name exists.', '');
-            return request('PUT', `/admin/v1/etcd/shared-cas/${encodeURIComponent(typed ?? name)}`, body);
-          },
+          pathOf: ({ name: typed = name }) => `${PATH}/${encodeURIComponent(typed)}`,
+          shape: ({ name: _, ...body }) => body,
+          headers: current ? ifMatchKnown(current.etag) : { 'If-None-Match': '*' },
+          taken: current ? undefined : () => 'A shared CA with this name exists.',
         },
       ),
     );
@@ -127,19 +122,14 @@ class SharedCas extends Page {
 
   /** @param {SharedCa} shared */
   bind({ name }) {
-    const cli = `etcd shared-ca bind ${name} CN --tenant TENANT`;
-    /** @param {string} commonName @param {string} tenant */
-    const path = (commonName, tenant) =>
-      /** @type {ReturnType<typeof bindingPath>} */ (
-        `${bindingPath(name, commonName)}?tenant=${encodeURIComponent(tenant)}`
-      );
     this.open(
       plainAction(
         'Bind a common name',
         `Certificates from ${name} with this common name sign in as that user of the tenant. The user is created if necessary.`,
         'PUT',
-        path('CN', 'TENANT'),
-        cli,
+        PATH,
+        ({ name: typed = 'NAME', roles, ...others }) =>
+          `etcd shared-ca bind ${name} ${quoted(typed)}${options({ ...others, role: roles })}`,
         {
           done: 'Common name bound',
           body: {},
@@ -149,8 +139,8 @@ class SharedCas extends Page {
             { label: 'Roles', member: 'roles', kind: 'list', hint: 'Without any, a new user is a writer.' },
             { label: 'Move the name here from another tenant', member: 'take_over', kind: 'check' },
           ],
-          commands: { cli: `quorate ${cli}`, curl: curl('PUT', path('CN', 'TENANT'), {}) },
-          send: ({ name: typed, tenant, ...body }) => request('PUT', path(typed, tenant), body),
+          pathOf: ({ name: typed, tenant }) => `${bindingPath(name, typed)}?tenant=${encodeURIComponent(tenant)}`,
+          shape: ({ name: _, tenant: _tenant, ...body }) => body,
         },
       ),
     );

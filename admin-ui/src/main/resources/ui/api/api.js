@@ -13,7 +13,7 @@ export const UI_HEADERS = { 'Quorate-UI': '1' };
 export const ifMatch = (etag) => ({ 'If-Match': etag ?? '""' });
 
 /**
- * The same condition for rights, which have no ETag during an upgrade and must remain changeable.
+ * The same condition for what has no ETag during an upgrade, and must remain changeable.
  * @param {string | null | undefined} etag
  * @returns {Record<string, string>}
  */

@@ -8,10 +8,21 @@ export function quoted(text) {
   return /^[\w./:@%=+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** The members of a body as the CLI's options of the same names. @param {Record<string, string>} members */
+/**
+ * The members of a body as the CLI's options of the same names. A list repeats its option, true is a flag, and null is
+ * "none".
+ * @param {Record<string, unknown>} members
+ */
 export function options(members) {
   return Object.entries(members)
-    .map(([name, value]) => ` --${name}=${quoted(value)}`)
+    .flatMap(([name, values]) =>
+      [values]
+        .flat()
+        .filter((value) => value !== undefined && value !== false)
+        .map(
+          (value) => ` --${name.replaceAll('_', '-')}${value === true ? '' : `=${quoted(String(value ?? 'none'))}`}`,
+        ),
+    )
     .join('');
 }
 

@@ -31,10 +31,8 @@ export function apiKeyText(id) {
   return withName(id, known.get(entry));
 }
 
-/** Call it at a sign-out, because the next session can be another tenant's. */
-export function clearNames() {
-  known.clear();
-}
+// The next session can be another tenant's.
+window.addEventListener('signed-out', () => known.clear());
 
 /** @param {string} id @param {() => Promise<string | undefined>} read */
 async function lookUp(id, read) {

@@ -3,7 +3,6 @@
 
 import { ROOT } from './address.js';
 import { ApiError, asApiError, onExpired, request } from './api.js';
-import { clearNames } from './names.js';
 import { finishSignOn, requireLogin } from './sign-on.js';
 
 /** @typedef {Reply<'POST', '/ui/session'>} SignedIn */
@@ -15,9 +14,16 @@ import { finishSignOn, requireLogin } from './sign-on.js';
 
 const MIN_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 30_000;
+const SIGN_OUT_RETRY_MS = 2_000;
 const OPERATORS = ['admin', 'operator'];
 const SNAPSHOTTERS = ['admin', 'operator', 'backup'];
 const READ_ONLY_KEY = 'quorate.read-only';
+
+/**
+ * Set from a sign-out to the next sign-in. Only the gateway can delete the cookie, and it may be unreachable, so no tab
+ * uses the cookie meanwhile.
+ */
+const SIGNED_OUT_KEY = 'quorate.signed-out';
 
 /** Emits `change`. `expired` means: someone was signed in, and must be again before anything else works. */
 export class Session extends EventTarget {
@@ -50,9 +56,13 @@ export class Session extends EventTarget {
     /** The renewal of a revoked cookie that is in flight. @type {Promise<SignedIn> | null} */
     this.renewal = null;
     onExpired((sentAt) => this.renewInPlace(sentAt));
-    // Tabs share the cookie.
+    // Tabs share the cookie. A message has a new session, or null for a sign-out.
     this.tabs = new BroadcastChannel('quorate.sign-in');
-    this.tabs.onmessage = ({ data }) => this.user && this.adopt(data);
+    this.tabs.onmessage = ({ data }) => {
+      if (!data) this.clear();
+      else if (this.user) this.adopt(data);
+      else this.begin(data);
+    };
   }
 
   /** Learns from the cookie, if there is one, who is signed in. */
@@ -60,15 +70,16 @@ export class Session extends EventTarget {
     try {
       const started = await finishSignOn();
       if (started) {
-        this.tabs.postMessage(started);
-        this.begin(started);
+        this.announce(started);
         return;
       }
     } catch (failure) {
       this.signOnProblem = asApiError(failure);
     }
     try {
+      if (localStorage.getItem(SIGNED_OUT_KEY)) return await this.end();
       const answer = await request('GET', '/ui/session');
+      if (localStorage.getItem(SIGNED_OUT_KEY)) return this.clear();
       this.problem = null;
       this.known = true;
       this.user = answer.signed_in ? answer : null;
@@ -92,7 +103,12 @@ export class Session extends EventTarget {
    * @param {string} [chosen] a new password
    */
   async signIn(tenant, username, password, chosen) {
-    const answer = await request('POST', '/ui/session', { tenant, username, password, new_password: chosen });
+    this.announce(await request('POST', '/ui/session', { tenant, username, password, new_password: chosen }));
+  }
+
+  /** Begins a session in all tabs. @param {SignedIn} answer the response to a sign-in */
+  announce(answer) {
+    localStorage.removeItem(SIGNED_OUT_KEY);
     this.tabs.postMessage(answer);
     this.begin(answer);
   }
@@ -100,7 +116,7 @@ export class Session extends EventTarget {
   /** @param {SignedIn} answer the response to a sign-in */
   begin(answer) {
     this.signedInAt = performance.now();
-    this.signOnProblem = null;
+    this.problem = this.signOnProblem = null;
     this.user = answer;
     this.known = true;
     this.expired = false;
@@ -138,7 +154,9 @@ export class Session extends EventTarget {
     });
     this.cookieChange = Promise.allSettled([change]);
     try {
-      this.tabs.postMessage(await change);
+      const answer = await change;
+      if (!this.user) return;
+      this.tabs.postMessage(answer);
       this.cookieChange = new Promise(() => {}); // No request of this page may be repeated in the new tenant.
     } catch (failure) {
       this.refreshSoon();
@@ -156,7 +174,8 @@ export class Session extends EventTarget {
     if (this.signedInAt > sentAt) return true;
     try {
       this.renewal ??= request('POST', '/ui/session/refresh').finally(() => (this.renewal = null));
-      return this.adopt(await this.renewal);
+      const answer = await this.renewal;
+      return this.user !== null && this.adopt(answer);
     } catch (failure) {
       asApiError(failure); // The caller asks for a new sign-in.
       return false;
@@ -196,19 +215,47 @@ export class Session extends EventTarget {
 
   /** @param {Secret | null} secret null when the user has saved it */
   showSecret(secret) {
-    this.secret = secret;
+    this.secret = this.user && secret;
     this.changed();
   }
 
+  /** Clears all tabs first, because the gateway may not respond. */
   async signOut() {
-    await request('DELETE', '/ui/session');
     const issuer = this.issuer();
     if (issuer) requireLogin(issuer);
-    clearNames();
-    this.displayName = '';
+    localStorage.setItem(SIGNED_OUT_KEY, 'yes');
+    this.tabs.postMessage(null);
+    this.clear();
+    // A new sign-in must wait, because the response would delete its cookie.
+    this.known = false;
+    await this.end();
+  }
+
+  /** Drops this tab's session. The event `signed-out` makes other modules drop what they keep of it. */
+  clear() {
     clearTimeout(this.timer);
-    this.user = null;
-    this.expired = false;
+    this.user = this.secret = this.problem = null;
+    this.expired = this.isDisplaced = false;
+    this.known = true;
+    this.displayName = '';
+    this.tenants = [];
+    window.dispatchEvent(new Event('signed-out'));
+    this.changed();
+  }
+
+  /** Makes the gateway revoke the session and delete the cookie. Retries until it has, or until the next sign-in. */
+  async end() {
+    clearTimeout(this.timer);
+    try {
+      await request('DELETE', '/ui/session');
+      this.problem = null;
+      this.known = true;
+    } catch (failure) {
+      const { status, code, message, requestId } = asApiError(failure);
+      if (this.user) return;
+      this.problem = new ApiError(status, code, `This browser is signed out. ${message}`, requestId);
+      this.timer = setTimeout(() => this.load(), SIGN_OUT_RETRY_MS);
+    }
     this.changed();
   }
 
@@ -221,7 +268,7 @@ export class Session extends EventTarget {
     if (await this.isReplacedSince(sentAt)) return true;
     if (!this.user) return false;
     if (this.issuer() && !this.expired && (await this.renewCookie(sentAt))) return true;
-    if (this.isDisplaced && !this.secret) return false;
+    if (!this.user || (this.isDisplaced && !this.secret)) return false;
     this.expired = true;
     this.changed();
     return new Promise((resolve) => {
@@ -302,6 +349,7 @@ export class Session extends EventTarget {
 
   /** @param {number} ms */
   refreshIn(ms) {
+    if (!this.user) return;
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.refresh(), ms);
   }
@@ -311,12 +359,13 @@ export class Session extends EventTarget {
     const sentAt = performance.now();
     try {
       const answer = await request('POST', '/ui/session/refresh');
+      if (!this.user) return; // signed out meanwhile
       this.user = answer;
       this.refreshBefore(answer.expires_in);
       this.loadTenants();
     } catch (failure) {
       if (asApiError(failure).status === 401) {
-        if (!(await this.isReplacedSince(sentAt))) this.expired = true;
+        if (!(await this.isReplacedSince(sentAt))) this.expired = this.user !== null;
       } else {
         this.refreshSoon(); // the cookie is good for a while yet: try again
       }

@@ -1,8 +1,8 @@
 // @ts-check
 // The actions on backups and their schedules.
 
-import { ifMatch, request } from '../api/api.js';
-import { curl, options } from '../api/commands.js';
+import { ifMatch } from '../api/api.js';
+import { options } from '../api/commands.js';
 import { priorityField } from '../components/actions.js';
 import { timeHint } from '../components/format.js';
 import { SELECTION_FIELDS, selectionOptions, selectors } from '../components/selection.js';
@@ -53,11 +53,9 @@ export function backUpAction(owned, scopes) {
       ...(typeof scopes === 'string' ? [] : [scopeField('What to back up', 'tenant', scopes)]),
       priorityField(owned),
     ],
-    send: ({ tenant = only, ...members }) => request('POST', backupsPath(tenant), members),
-    commands: ({ tenant = only || 'TENANT', ...members }) => ({
-      cli: `quorate backup create ${backupOption(tenant)}${options(members)}`,
-      curl: curl('POST', backupsPath(tenant), members.priority && members),
-    }),
+    pathOf: ({ tenant = only }) => backupsPath(tenant),
+    shape: ({ tenant: _, ...members }) => members,
+    cli: ({ tenant = only, ...members }) => `backup create ${backupOption(tenant)}${options(members)}`,
   };
 }
 
@@ -75,8 +73,6 @@ const RETENTION = 'Scheduled backups that are no longer kept are deleted.';
  */
 export function scheduleAction(owned, scopes, present) {
   const only = typeof scopes === 'string' ? scopes : '';
-  /** @type {Record<string, string>} */
-  const headers = present ? ifMatch(present.etag) : { 'If-None-Match': '*' };
   /**
    * @param {string} label
    * @param {'keep' | 'keep_days' | 'keep_weeks' | 'keep_months'} member
@@ -93,8 +89,12 @@ export function scheduleAction(owned, scopes, present) {
   const cron = present?.cron ?? PRESETS[0];
   const hasOlder =
     present?.keep_days || present?.keep_weeks || present?.keep_months || (!owned && present?.keep_within);
-  /** The form's values without those that only show other fields. @param {Record<string, any>} members @returns {Record<string, any>} */
-  const settings = ({ preset, older: _, ...members }) => ({ cron: preset ?? cron, ...members });
+  /** The form's values without those that only choose the path or other fields. @param {Record<string, any>} members @returns {Record<string, any>} */
+  const settings = ({ tenant: _tenant, preset, older: _, ...members }) => ({
+    cron: preset ?? cron,
+    trial: false,
+    ...members,
+  });
   // Only staff can change this rule.
   const within = owned && present?.keep_within ? { keep_within: present.keep_within } : {};
   return {
@@ -103,8 +103,10 @@ export function scheduleAction(owned, scopes, present) {
     done: 'Schedule saved',
     method: 'PUT',
     path: schedulePath(only),
+    pathOf: ({ tenant = only }) => schedulePath(tenant),
+    headers: present ? ifMatch(present.etag) : { 'If-None-Match': '*' },
+    body: within,
     shape: settings,
-    send: ({ tenant = only, ...members }) => request('PUT', schedulePath(tenant), { ...within, ...members }, headers),
     taken: present
       ? undefined
       : (_, { tenant = only }) => `There is already a schedule for ${inSentence(tenant)}. Edit that schedule instead.`,
@@ -155,8 +157,8 @@ export function scheduleAction(owned, scopes, present) {
       },
       priorityField(owned, present?.priority),
     ],
-    commands: ({ tenant = only || 'TENANT', ...form }) => {
-      const members = settings(form);
+    cli: ({ tenant = only, ...form }) => {
+      const { trial, ...members } = settings(form);
       // The command keeps the rules that it does not name.
       const defaults = present
         ? {
@@ -169,14 +171,7 @@ export function scheduleAction(owned, scopes, present) {
             priority: 'normal',
           }
         : {};
-      const rules = Object.entries({ ...defaults, ...members })
-        .filter(([name]) => name !== 'trial')
-        .map(([name, value]) => [name.replace('_', '-'), String(value)]);
-      const trial = ` --${members.trial ? '' : 'no-'}try`;
-      return {
-        cli: `quorate backup schedule ${scheduleArgument(tenant)}${options(Object.fromEntries(rules))}${trial}`,
-        curl: curl('PUT', schedulePath(tenant), { ...within, ...members }, headers),
-      };
+      return `backup schedule ${scheduleArgument(tenant)}${options({ ...defaults, ...members })} --${trial ? '' : 'no-'}try`;
     },
   };
 }
@@ -191,7 +186,7 @@ export function unscheduleAction(scope) {
     method: 'DELETE',
     path,
     effect: 'It makes no further backups. The existing ones stay.',
-    commands: { cli: `quorate backup unschedule ${scheduleArgument(scope)}`, curl: curl('DELETE', path) },
+    cli: `backup unschedule ${scheduleArgument(scope)}`,
   };
 }
 
@@ -238,10 +233,7 @@ export function restoreAction(saved, owned, isArchived) {
       ...(isOfCluster ? [scopeField('Tenant in the backup', 'source', tenantsOf(saved))] : []),
       ...folded([...laterTime(isArchived), PREFIX, priorityField(owned)]),
     ],
-    commands: (members) => ({
-      cli: `quorate restore start ${backup}${owned ? '' : ' --into TENANT'}${options(members)}`,
-      curl: curl('POST', '/admin/v1/restores', { backup, ...(owned ? {} : { into: 'TENANT' }), ...members }),
-    }),
+    cli: (members, into) => `restore start ${backup}${options({ into: !owned && into, ...members })}`,
   };
 }
 
@@ -271,7 +263,10 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
       ...(members.prefix ? { act: 'Replace the keys with this prefix' } : {}),
       ...(hasSeveral(members) ? { act: 'Replace the selected keys' } : {}),
     }),
-    shape: (members) => (sent = members),
+    send: (members, send) => {
+      sent = members;
+      return send();
+    },
     done: () => `Restored ${scope(sent)} in place`,
     advice: (job) =>
       job.saved_as
@@ -297,10 +292,8 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
         priorityField(owned),
       ]),
     ],
-    commands: ({ target = only, prefixes, patterns, online, ...members }) => ({
-      cli: `quorate restore in-place ${backup} ${target}${options(members)}${selectionOptions({ prefixes, patterns })}${online ? ' --online' : ''}`,
-      curl: curl('POST', `${path}:restore-in-place`, { target, ...members, prefixes, patterns, online }),
-    }),
+    cli: ({ target = only, prefixes, patterns, ...members }) =>
+      `restore in-place ${backup} ${target}${options(members)}${selectionOptions({ prefixes, patterns })}`,
   };
 }
 
@@ -322,7 +315,7 @@ export function backupAction(kind, backup, owned) {
         path: `${path}:verify`,
         body: {},
         effect: 'All of its files are read and compared with their checksums.',
-        commands: { cli: `quorate backup verify ${backup}`, curl: curl('POST', `${path}:verify`) },
+        cli: `backup verify ${backup}`,
       };
     case 'try':
       return {
@@ -334,10 +327,7 @@ export function backupAction(kind, backup, owned) {
         body: {},
         effect: 'Every key is decrypted and decoded, as in a restore. No key is written.',
         fields: [priorityField(owned)],
-        commands: (members) => ({
-          cli: `quorate backup try ${backup}${options(members)}`,
-          curl: curl('POST', `${path}:try`, members.priority && members),
-        }),
+        cli: (members) => `backup try ${backup}${options(members)}`,
       };
     case 'delete':
       return {
@@ -348,7 +338,7 @@ export function backupAction(kind, backup, owned) {
         path,
         effect: 'Its files are deleted from the backup store.',
         word: backup,
-        commands: { cli: `quorate backup delete ${backup} --yes`, curl: curl('DELETE', path) },
+        cli: `backup delete ${backup} --yes`,
       };
   }
 }
@@ -369,9 +359,6 @@ export function restoreToTimeAction(tenant, range, owned) {
     effect: `${range} A new tenant gets the keys of that time, and ${tenant} is not changed.`,
     ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
     fields: [{ label: 'As of', member: 'at', kind: 'time', hint: timeHint(), required: true }, PREFIX],
-    commands: (members) => ({
-      cli: `quorate restore start --source ${tenant}${owned ? '' : ' --into TENANT'}${options(members)}`,
-      curl: curl('POST', '/admin/v1/restores', { source: tenant, ...(owned ? {} : { into: 'TENANT' }), ...members }),
-    }),
+    cli: (members, into) => `restore start --source ${tenant}${options({ into: !owned && into, ...members })}`,
   };
 }

@@ -4,7 +4,7 @@
 
 import { bytesOf, compareBytes, differs, escaped } from '../api/bytes.js';
 import { scanPages } from '../keys/kv.js';
-import { writeRecords } from '../keys/records.js';
+import { plannedWrite, writeRecords } from '../keys/records.js';
 
 /**
  * @typedef {Api['Key']} Text
@@ -36,7 +36,7 @@ export async function* differences(here, there, prefix) {
     const order = a.done ? 1 : b.done ? -1 : compareBytes(bytesOf(a.value.key), bytesOf(b.value.key));
     const mine = order <= 0 && a.value ? a.value : null;
     const other = order >= 0 && b.value ? b.value : null;
-    // A copy would end the lease of a key here, or outlive the lease of a key there.
+    // A key with a lease belongs to the lease's holder, and a copy would outlive that lease.
     const isLeased = mine?.lease || other?.lease;
     if (!isLeased && (!mine || !other || differs(bytesOf(mine.value), bytesOf(other.value)))) {
       yield { key: (mine ?? other)?.key ?? '', here: mine, there: other };
@@ -63,7 +63,7 @@ export async function copyOver(here, there, prefix, replaces) {
   };
   for await (const { here: mine, there: other } of differences(here, there, prefix)) {
     if (!other || (mine && !replaces)) continue;
-    pending.push({ record: other, revision: mine?.mod_revision ?? 0 });
+    pending.push(plannedWrite(other, mine));
     bytes += bytesOf(other.key).length + bytesOf(other.value).length;
     if (pending.length >= PAGE_ROWS || bytes >= MAX_PENDING_BYTES) await send();
   }

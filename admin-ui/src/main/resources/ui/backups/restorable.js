@@ -2,7 +2,6 @@
 // What can be restored: the newest time of each tenant, and the files that can't be used.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { curl } from '../api/commands.js';
 import { dateTime, duration, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, table } from '../components/parts.js';
@@ -18,16 +17,15 @@ const SHOWN_PROBLEMS = 10;
 
 /** @returns {import('../components/change.js').Action} */
 export function testAllAction() {
-  const path = '/admin/v1/backup-store:try';
   return {
     title: 'Test all backups',
     act: 'Test',
     done: 'All backups and the archive passed the test',
     method: 'POST',
-    path,
+    path: '/admin/v1/backup-store:try',
     body: {},
     effect: 'Every file of the backups and of the archive is read. No key is written.',
-    commands: { cli: 'quorate backup try --all', curl: curl('POST', path) },
+    cli: 'backup try --all',
   };
 }
 

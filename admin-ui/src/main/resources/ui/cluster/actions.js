@@ -19,12 +19,10 @@ export function priorityAction(job) {
     path,
     effect:
       'The change takes effect within seconds. On a cluster without requests, a job runs at full speed at any priority.',
-    body: { priority: 'normal' },
     fields: [priorityField(false, job.priority)],
-    commands: ({ priority = 'normal' }) => ({
-      cli: `quorate job priority ${job.job_id} ${priority}`,
-      curl: curl('PATCH', path, { priority }),
-    }),
+    sendsChanges: true,
+    shape: ({ priority = job.priority }) => ({ priority: priority ?? 'normal' }),
+    cli: ({ priority = job.priority }) => `job priority ${job.job_id} ${priority ?? 'normal'}`,
   };
 }
 
@@ -165,7 +163,7 @@ export function restartAction(nodes) {
     'A rolling restart moves the leaders off one node at a time, and waits until you have restarted that node. Jobs shows which node is next.',
     'POST',
     '/admin/v1/rolling-restarts',
-    'cluster roll',
+    ({ nodes = [] }) => ['cluster roll', ...nodes].join(' '),
     {
       done: 'Rolling restart finished',
       body: {},
@@ -293,7 +291,7 @@ export function cancelAction(job) {
     body: {},
     effect:
       'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, unless it has paused their tenant. Shards that have moved stay too.',
-    commands: { cli: `quorate job cancel ${job}`, curl: curl('POST', `/admin/v1/jobs/${job}:cancel`) },
+    cli: `job cancel ${job}`,
   };
 }
 
@@ -316,15 +314,7 @@ function nodePath(node) {
  * @param {string} cli
  */
 function action(title, done, method, path, body, cli) {
-  return {
-    title,
-    act: title,
-    done,
-    method,
-    path,
-    body,
-    commands: { cli: `quorate cluster ${cli}`, curl: curl(method, path, body) },
-  };
+  return { title, act: title, done, method, path, body, cli: `cluster ${cli}` };
 }
 
 /**
@@ -337,9 +327,6 @@ function copyAction(title, done, method, path, body, cli) {
   return {
     ...action(title, done, method, path, body, cli),
     fields: [priorityField(false)],
-    commands: (members) => ({
-      cli: `quorate cluster ${cli}${options(members)}`,
-      curl: curl(method, path, { ...body, ...members }),
-    }),
+    cli: (members) => `cluster ${cli}${options(members)}`,
   };
 }

@@ -2,8 +2,8 @@
 // The leader zones, on the page Nodes: where leaders should be, and where they are.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { request } from '../api/api.js';
-import { curl } from '../api/commands.js';
+import { ifMatchKnown, request } from '../api/api.js';
+import { quoted } from '../api/commands.js';
 import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
 
@@ -11,14 +11,14 @@ const REFRESH_MS = 5_000;
 
 /** @param {Api['LeaderZones']} status @returns {import('../components/change.js').Action} */
 function changeAction(status) {
-  const path = '/admin/v1/leader-zones';
   const known = status.placement.map(({ zone }) => zone).join(', ');
   return {
     title: 'Set the leader zones',
     act: 'Set the leader zones',
     done: 'Leader zones set',
     method: 'PUT',
-    path,
+    path: '/admin/v1/leader-zones',
+    headers: ifMatchKnown(status.etag),
     effect:
       'Each leader moves to the first of these zones with a voter that has caught up. Writes to a group pause briefly while its leader moves.',
     body: { zones: [] },
@@ -31,10 +31,7 @@ function changeAction(status) {
         hint: `Choose from ${known}, and separate them with commas. Leave it empty to allow any zone.`,
       },
     ],
-    commands: ({ zones = [] }) => ({
-      cli: `quorate cluster leader-zones ${zones.join(' ') || '--clear'}`,
-      curl: curl('PUT', path, { zones }),
-    }),
+    cli: ({ zones = [] }) => `cluster leader-zones ${zones.map(quoted).join(' ') || '--clear'}`,
   };
 }
 

@@ -4,7 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
-import { curl, options } from '../api/commands.js';
+import { options } from '../api/commands.js';
 import { priorityField } from '../components/actions.js';
 import { bytes, count, dateTime, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
@@ -64,7 +64,7 @@ function moveAction(title, effect, path, cli, fields) {
     effect: `${effect} Requests pause briefly at each handover.`,
     fields: [...fields, priorityField(false)],
     preview: { path: `${path}?dry_run=true`, body: ({ priority: _, ...members }) => members, show: planned },
-    commands: (members) => ({ cli: `quorate ${cli}${options(members)}`, curl: curl('POST', path, members) }),
+    cli: (members) => cli + options(members),
   };
 }
 

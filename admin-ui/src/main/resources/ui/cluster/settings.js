@@ -5,6 +5,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
+import { options } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { count, dateTime, plural } from '../components/format.js';
 import { Page } from '../components/page.js';
@@ -126,24 +127,33 @@ class Settings extends Page {
         'Entries beyond these limits are deleted gradually, oldest first.',
         'PATCH',
         '/admin/v1/audit/settings',
-        'audit settings --max-age 365d',
+        (changes) => `audit settings${options(changes)}`,
         {
           act: 'Save',
           done: 'Audit log retention saved',
-          body: {},
+          sendsChanges: true,
           fields: [
-            { label: 'Maximum age', member: 'max_age', kind: 'duration', value: audit.max_age, hint: '365d' },
+            {
+              label: 'Maximum age',
+              member: 'max_age',
+              kind: 'duration',
+              value: audit.max_age,
+              hint: '365d',
+              required: true,
+            },
             {
               label: 'Maximum entries in the cluster log',
               member: 'max_lines',
               value: String(audit.max_lines),
               kind: 'number',
+              required: true,
             },
             {
               label: 'Maximum entries in each tenant log',
               member: 'max_tenant_lines',
               value: String(audit.max_tenant_lines),
               kind: 'number',
+              required: true,
             },
           ],
         },

@@ -45,7 +45,8 @@ export function snapshotActions({ group_id: group, snapshot_id: id, node_id: nod
         if (tooLarge) throw new ApiError(0, 'too_large', tooLarge, '');
         download(`${id}.qsnap`, await requestFile(file));
       },
-      commands: { cli: `quorate ${cli('download')}`, curl: `${curl('GET', file)} -o ${id}.qsnap` },
+      cli: cli('download'),
+      curl: () => `${curl('GET', file)} -o ${id}.qsnap`,
     },
     delete: plainAction(
       `Delete ${name}`,

@@ -1,7 +1,6 @@
 // @ts-check
 // The parts from which actions are described. The dialog in change.js shows and sends an action.
 
-import { curl } from '../api/commands.js';
 import { parseSize, typedDuration, zonedTime } from './format.js';
 
 /** @typedef {import('./change.js').Action} Action */
@@ -9,6 +8,7 @@ import { parseSize, typedDuration, zonedTime } from './format.js';
 
 /** @param {Field} field @param {string} text */
 function parsed({ kind }, text) {
+  if (!text) return undefined;
   switch (kind) {
     case 'number':
       return Number(text);
@@ -37,19 +37,41 @@ function parsed({ kind }, text) {
 /**
  * What fields say, as the API wants it: a member that is a path, such as `quota.max_bytes`, is one of an object.
  * @param {Field[]} fields @param {(field: Field) => string} text
+ * @param {(field: Field, text: string) => unknown} [valueOf] undefined leaves the member out
  */
-export function membersOf(fields, text) {
+export function membersOf(fields, text, valueOf = parsed) {
   /** @type {Record<string, any>} */
   const members = {};
   for (const field of fields) {
-    const given = text(field);
-    if (!given) continue;
+    const value = valueOf(field, text(field));
+    if (value === undefined) continue;
     const [outer, inner] = field.member.split('.');
-    const value = parsed(field, given);
     if (inner) members[outer] = { ...members[outer], [inner]: value };
     else members[outer] = value;
   }
   return members;
+}
+
+/** A field's value if the user has changed it; null if the user has cleared it. @param {Field} field @param {string} text */
+function changed(field, text) {
+  return text === (field.value ?? '') ? undefined : (parsed(field, text) ?? null);
+}
+
+/**
+ * The members that a form sends, and those that its commands show. There, a password and a field that must still be
+ * filled in stand by their names.
+ * @param {Action} action @param {Field[]} fields @param {(field: Field) => string} text
+ */
+export function formValues({ sendsChanges }, fields, text) {
+  const sent = sendsChanges ? changed : parsed;
+  return {
+    members: membersOf(fields, text, sent),
+    shown: membersOf(fields, text, (field, given) =>
+      (given ? field.kind === 'password' : field.required)
+        ? field.member.replace(/.*\./, '').toUpperCase()
+        : sent(field, given),
+    ),
+  };
 }
 
 /**
@@ -74,24 +96,10 @@ export function priorityField(owned, present = 'normal') {
 /**
  * An action whose effect is said in words.
  * @param {string} title @param {string} effect @param {string} method @param {string} path
- * @param {string} cli what does the same, after `quorate`
+ * @param {Action['cli']} cli
  * @param {Partial<Action>} [more]
  * @returns {Action}
  */
 export function plainAction(title, effect, method, path, cli, more = {}) {
-  // Fields that must be filled in stand there by their names.
-  const example = membersOf(
-    more.fields ?? [],
-    (field) => field.value ?? (field.required ? field.member.toUpperCase() : ''),
-  );
-  const body = more.body && { ...more.body, ...(more.shape ?? ((all) => all))(example, '') };
-  return {
-    title,
-    act: title,
-    effect,
-    method,
-    path,
-    commands: { cli: `quorate ${cli}`, curl: curl(method, path, body, more.headers) },
-    ...more,
-  };
+  return { title, act: title, effect, method, path, cli, ...more };
 }

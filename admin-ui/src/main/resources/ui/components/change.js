@@ -4,7 +4,8 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ApiError, asApiError, request } from '../api/api.js';
-import { membersOf } from './actions.js';
+import { curl } from '../api/commands.js';
+import { formValues, membersOf } from './actions.js';
 import { Dialog } from './dialog.js';
 import { fieldInput } from './fields.js';
 import { bytes } from './format.js';
@@ -15,7 +16,6 @@ import { asCommands } from './parts.js';
  * @typedef {Partial<Api['Job'] & Api['MembershipPlan'] & Api['MovePlan']> & import('./secrets.js').SecretReply} ActionReply
  *   the members that the response to an action may have
  * @typedef {CustomEvent<ActionReply | null>} DoneEvent
- * @typedef {{curl: string, cli: string}} Commands
  * @typedef {Record<string, any>} Members the values of a form's fields
  */
 
@@ -30,20 +30,26 @@ import { asCommands } from './parts.js';
  *   depend on the form
  * @property {string} method
  * @property {string} path
+ * @property {(members: Members) => string} [pathOf] replaces a path that depends on the form
  * @property {Record<string, string>} [headers]
  * @property {object} [body]
  * @property {string} [effect] in words; without it, the dialog requests the plan of a change of members
  * @property {string | ((members: Members) => string)} [word] what the user must type to confirm
  * @property {{label: string, member?: string}} [input] what the user types: a member of the body, or the path's end
  * @property {Field[]} [fields]
- * @property {(members: Members, typed: string) => object} [shape]
+ * @property {boolean} [sendsChanges] whether only the fields that the user has changed are members, so that an edit
+ *   keeps what others have changed meanwhile; a cleared field is null
+ * @property {(members: Members, typed: string) => object} [shape] turns the members into those of the body
+ * @property {(members: Members) => Record<string, string>} [conditions] headers that depend on the form
  * @property {(members: Members) => string} [warning]
  * @property {(typed: string, members: Members) => string} [taken] explains a failed `If-None-Match`
- * @property {(members: Members) => Promise<unknown>} [send] replaces the request
+ * @property {(members: Members, send: () => Promise<unknown>) => Promise<unknown>} [send] replaces or wraps the request
  * @property {Preview} [preview]
  * @property {(plan: Api['GroupPlan'][]) => unknown} [planNote] precedes the plan of a change of members; it can delay
  *   the action with the event `waiting`
- * @property {Commands | ((members: Members) => Commands)} commands
+ * @property {string | ((members: Members, typed: string) => string)} cli what does the same, after `quorate`; empty
+ *   if the CLI can't do it
+ * @property {(members: Members) => string} [curl] for an action whose `send` makes other requests
  */
 
 /**
@@ -109,6 +115,8 @@ class ChangeDialog extends Dialog {
     this.typed = '';
     /** The values of the fields. @type {Record<string, any>} */
     this.members = {};
+    /** The same, as the commands show them. @type {Members} */
+    this.shown = {};
     /** By the member that they follow; null while they are loaded. @type {Record<string, Dependents>} */
     this.dependents = {};
     this.isWaiting = false;
@@ -125,8 +133,10 @@ class ChangeDialog extends Dialog {
     if (!this.action.effect) this.ask();
   }
 
-  /** In a long form, the problem could be out of sight. @param {Map<string, unknown>} changed */
+  /** @param {Map<string, unknown>} changed */
   updated(changed) {
+    if (changed.has('dependents')) this.readFields();
+    // In a long form, the problem could be out of sight.
     if (changed.has('problem')) this.querySelector('[role=alert]')?.scrollIntoView({ block: 'nearest' });
   }
 
@@ -173,10 +183,13 @@ class ChangeDialog extends Dialog {
     const text = (/** @type {Field} */ field) => form.getAll(field.member).join();
     const all = membersOf(this.fields(), text);
     // A field that has just begun to apply is not in the form yet.
-    this.members = membersOf(
+    const { members, shown } = formValues(
+      this.action,
       this.fields().filter((field) => field.applies?.(all) ?? true),
       (field) => (field.applies && !this.querySelector(`[name="${field.member}"]`) ? (field.value ?? '') : text(field)),
     );
+    this.members = members;
+    this.shown = shown;
     this.foresee();
   }
 
@@ -236,19 +249,41 @@ class ChangeDialog extends Dialog {
   }
 
   send() {
-    const { method, headers, body, input, fields, shape, send } = this.action;
-    // An age would mean a later time now than in the plan.
-    const planned = this.foreseen?.at ? { ...this.members, at: this.foreseen.at } : this.members;
-    const members = shape ? shape(planned, this.typed) : planned;
-    if (send) return send(members);
-    const typed = input?.member ? { [input.member]: this.typed } : null;
-    return request(method, this.address(), typed || fields ? { ...body, ...members, ...typed } : body, headers);
+    const send = () => request(...this.requestOf(this.members, this.typed));
+    return this.action.send ? this.action.send(this.members, send) : send();
   }
 
-  address() {
-    const { path, input } = this.action;
-    if (input && !input.member) return path + encodeURIComponent(this.typed);
-    return this.planId ? `${path}?plan_id=${this.planId}` : path;
+  /**
+   * The request of a form with these values. The dialog sends it, and shows it as curl.
+   * @param {Members} values @param {string} typed
+   * @returns {Parameters<typeof curl>}
+   */
+  requestOf(values, typed) {
+    const { method, path, pathOf, headers, conditions, body, input, fields, shape } = this.action;
+    const members = this.asPlanned(values);
+    const end = input && !input.member ? encodeURIComponent(typed) : this.planId ? `?plan_id=${this.planId}` : '';
+    const named = input?.member ? { [input.member]: typed } : null;
+    return [
+      method,
+      (pathOf?.(members) ?? path) + end,
+      named || fields ? { ...body, ...(shape?.(members, typed) ?? members), ...named } : body,
+      { ...headers, ...conditions?.(members) },
+    ];
+  }
+
+  /** An age would mean a later time now than in the plan. @param {Members} members */
+  asPlanned(members) {
+    return this.foreseen?.at ? { ...members, at: this.foreseen.at } : members;
+  }
+
+  commands() {
+    const { cli } = this.action;
+    const typed = this.typed || 'NAME';
+    const words = typeof cli === 'function' ? cli(this.asPlanned(this.shown), typed) : cli;
+    return {
+      cli: words && `quorate ${words}`,
+      curl: this.action.curl?.(this.shown) ?? curl(...this.requestOf(this.shown, typed)),
+    };
   }
 
   /** @param {ApiError} problem */
@@ -271,12 +306,16 @@ class ChangeDialog extends Dialog {
     const word = this.word();
     const isPlanned = !this.previewing && !this.foreseen?.obstacle && (effect || (this.plan && this.plan.length > 0));
     const isTyped = (!word || this.typed === word) && (!input || this.typed);
+    const isChanged = !this.action.sendsChanges || Object.keys(this.members).length > 0;
     const isLoaded = Object.values(this.dependents).every(({ fields }) => fields);
     const note = this.plan?.length ? this.action.planNote?.(this.plan) : nothing;
     return this.frame(
       title,
       html`<div role="status">${effect ? html`<div class="plan">${effect}</div>` : [note, this.plans()]}</div>`,
-      html`<button class="primary" ?disabled=${this.busy || this.isWaiting || !isPlanned || !isTyped || !isLoaded}>
+      html`<button
+        class="primary"
+        ?disabled=${this.busy || this.isWaiting || !isPlanned || !isTyped || !isLoaded || !isChanged}
+      >
         ${act}
       </button>`,
       () => this.submit(),
@@ -328,7 +367,7 @@ class ChangeDialog extends Dialog {
   }
 
   form() {
-    const { input, fields = [], commands } = this.action;
+    const { input, fields = [] } = this.action;
     const folded = fields.filter((field) => field.isFolded);
     const shown = (/** @type {Field} */ field) =>
       (field.applies?.(this.members) ?? true) ? fieldInput(field) : nothing;
@@ -343,7 +382,7 @@ class ChangeDialog extends Dialog {
             </details>`
           : nothing
       }
-      ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}`;
+      ${asCommands(this.commands())}`;
   }
 
   preview() {

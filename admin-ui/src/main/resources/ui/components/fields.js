@@ -29,7 +29,13 @@ export function fieldInput({ label: words, member, kind = 'text', value = '', hi
   }
   if (kind === 'lines') {
     return html`<label
-      >${words}<textarea name=${member} rows="8" spellcheck="false" ?required=${required}></textarea>
+      >${words}<textarea
+        name=${member}
+        rows="8"
+        spellcheck="false"
+        .defaultValue=${value}
+        ?required=${required}
+      ></textarea>
     </label>`;
   }
   if (kind === 'rows') {
@@ -124,6 +130,11 @@ class Grants extends LitElement {
     /** @type {Row[]} */
     const grants = JSON.parse(this.initial);
     this.rows = grants.length > 0 ? grants.map((grant) => ({ ...grant, isAll: grant.prefix === '' })) : [EMPTY_ROW];
+  }
+
+  /** The hidden field changes after the event of the row. */
+  updated() {
+    this.dispatchEvent(new Event('input', { bubbles: true }));
   }
 
   /** @param {Row} row @param {number} index */

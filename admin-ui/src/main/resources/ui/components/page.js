@@ -44,7 +44,7 @@ export class Page extends LitElement {
     this.warned = '';
     /** The running job that the outcome is about; staff see its progress in the overview. @type {Api['Job'] | null} */
     this.followed = null;
-    /** Of jobs, until the next action. @type {string[]} */
+    /** Of jobs and of conditions. They stay until the next action, while a refresh clears `problem`. @type {string[]} */
     this.failures = [];
     /** How often the page is read again; 0: only after an action. */
     this.refreshMs = 0;
@@ -150,8 +150,9 @@ export class Page extends LitElement {
 
   /** An action was not done, since what the page shows has changed. @param {CustomEvent} event */
   async outdated(event) {
+    const failure = `${this.action?.title}: ${event.detail.message}`;
     await this.load();
-    this.problem = event.detail;
+    this.failures = [failure];
   }
 
   /** What the page has to say about what was done last. */

@@ -153,11 +153,11 @@ export function commandLine(label, text, what = `${label} command`) {
   return html`<div class="command"><span>${label}</span><code>${text}</code>${copyButton(what, text)}</div>`;
 }
 
-/** The same action by other means. @param {{curl: string, cli: string}} commands */
+/** The same action by other means; `cli` is empty if the CLI can't do it. @param {{curl: string, cli: string}} commands */
 export function asCommands(commands) {
   return html`<details class="commands">
     <summary>Show as curl / CLI</summary>
-    ${commandLine('CLI', commands.cli)}${commandLine('curl', commands.curl)}
+    ${commands.cli ? commandLine('CLI', commands.cli) : nothing}${commandLine('curl', commands.curl)}
   </details>`;
 }
 

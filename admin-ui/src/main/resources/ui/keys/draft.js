@@ -3,7 +3,7 @@
 
 import { bytesOf, textOf } from '../api/bytes.js';
 import { bytes, typedDuration } from '../components/format.js';
-import { ttlOf } from './kv.js';
+import { remainingTtl } from './kv.js';
 import { timeLeft } from './times.js';
 import { LAYOUTS, formatted, syntaxError } from './values.js';
 
@@ -15,6 +15,7 @@ const MAX_DRAFTS = 20;
 /** The drafts with changes, so that they outlast a visit to another page. @type {Map<string, Draft>} */
 export const drafts = new Map();
 
+window.addEventListener('signed-out', () => drafts.clear());
 window.addEventListener('beforeunload', (event) => {
   if (drafts.size > 0) event.preventDefault();
 });
@@ -26,11 +27,6 @@ export function whyNotEditable(value) {
   if (value.length > MAX_EDITED) return `it is larger than ${bytes(MAX_EDITED)}`;
   if (/\r(?!\n)/.test(text)) return 'it has carriage returns without line feeds, which the editor would change';
   return text.includes('\r') && /(^|[^\r])\n/.test(text) ? 'it has mixed line ends, which the editor would change' : '';
-}
-
-/** The TTL of a put that leaves a key's expiry as it is. @param {Stored | null | undefined} stored */
-export function remainingTtl(stored) {
-  return stored?.expiresAt === undefined ? undefined : ttlOf({ expires_in_ms: stored.expiresAt - Date.now() });
 }
 
 /** @param {Stored | null} stored */

@@ -224,7 +224,7 @@ class WriteDialog extends FolderDialog {
     const result = { written: 0, changed: 0 };
     await this.attempt(async () => {
       for await (const one of writeRecords(this.exchange, writes))
-        result[checked(one, 'precondition_failed').code ? 'changed' : 'written']++;
+        result[checked(one, 'precondition_failed', 'lease_not_found').code ? 'changed' : 'written']++;
     }, true);
     this.result = result;
     this.emit('changed');
@@ -238,7 +238,7 @@ class WriteDialog extends FolderDialog {
       this.attempt(async () => {
         const source = await read(form);
         const planned = await planWrites(this.exchange, source.records);
-        this.plan = { ...planned, leased: source.leased + planned.leased, flagged: source.flagged };
+        this.plan = { ...planned, leased: source.leased, flagged: source.flagged };
       });
     return this.frame(
       title,
@@ -299,6 +299,10 @@ class WriteDialog extends FolderDialog {
         ${line(
           this.overwrites ? 'Overwritten' : 'Kept, with other values',
           writes.filter(({ revision }) => revision),
+        )}
+        ${line(
+          'Keep their TTL or lease',
+          writes.filter(({ lease, expiresAt }) => this.overwrites && (lease || expiresAt)),
         )}
         ${same > 0 ? html`<li>Already the same: ${count(same)}</li>` : nothing} ${skipped(leased)}
       </ul>

@@ -83,3 +83,8 @@ export async function single(exchange, operation, ...expected) {
 export function ttlOf({ expires_in_ms: ms }) {
   return ms === undefined ? undefined : `${Math.max(1, Math.ceil(ms / 1000))}s`;
 }
+
+/** The TTL of a put that leaves a key's expiry as it is. @param {{expiresAt?: number} | null | undefined} stored */
+export function remainingTtl(stored) {
+  return stored?.expiresAt === undefined ? undefined : ttlOf({ expires_in_ms: stored.expiresAt - Date.now() });
+}

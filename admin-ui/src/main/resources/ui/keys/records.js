@@ -4,14 +4,16 @@
 import { bytesOf, differs, encodedText, escaped, label, startsWith } from '../api/bytes.js';
 import { bytes, count } from '../components/format.js';
 import { invalid, isBytes, rowsOf } from './import-formats.js';
-import { batched, checked, scanPages, single, ttlOf } from './kv.js';
+import { batched, checked, remainingTtl, scanPages, single, ttlOf } from './kv.js';
+import { expiryOf } from './times.js';
 
 /**
  * @typedef {import('../api/api.js').Exchange} Exchange
  * @typedef {{key: Api['Key'], value: Api['Key'], expires_in_ms?: number}} KeyRecord
  * @typedef {{records: KeyRecord[], leased: number, flagged?: number}} Records keys with a lease are only counted, and
  *   so are the flags of Consul
- * @typedef {{record: KeyRecord, revision: number}} PlannedWrite with the revision that it replaces; 0 for a new key
+ * @typedef {{record: KeyRecord, revision: number, lease?: string, expiresAt?: number}} PlannedWrite with the revision
+ *   that it replaces, or 0 for a new key, and with the lease and the expiry that the key keeps
  */
 
 const MEMBERS = [
@@ -95,14 +97,21 @@ export async function readFile(file, folder) {
 }
 
 /**
- * The records whose keys are missing or have other values. A put would end a key's lease, so such keys are only
- * counted.
- * @param {Exchange} exchange @param {KeyRecord[]} records
+ * The write of a record over a key that was just read. The key keeps its lease, and its TTL unless the record has one.
+ * @param {KeyRecord} record
+ * @param {{mod_revision: number, lease?: string, expires_in_ms?: number} | null} current null if there is no such key
+ * @returns {PlannedWrite}
  */
+export function plannedWrite(record, current) {
+  if (!current) return { record, revision: 0 };
+  const expiresAt = record.expires_in_ms === undefined ? expiryOf(current) : undefined;
+  return { record, revision: current.mod_revision, lease: current.lease, expiresAt };
+}
+
+/** The records whose keys are missing or have other values. @param {Exchange} exchange @param {KeyRecord[]} records */
 export async function planWrites(exchange, records) {
   /** @type {PlannedWrite[]} */
   const writes = [];
-  let leased = 0;
   let index = 0;
   for await (const result of batched(
     exchange,
@@ -114,24 +123,22 @@ export async function planWrites(exchange, records) {
       result.code === 'overloaded'
         ? await single(exchange, { get: { key: record.key } }, 'not_found')
         : checked(result, 'not_found');
-    if (current.code) writes.push({ record, revision: 0 });
-    else if (current.lease) leased++;
-    else if (differs(bytesOf(current.value), bytesOf(record.value))) {
-      writes.push({ record, revision: current.mod_revision });
-    }
+    if (current.code) writes.push(plannedWrite(record, null));
+    else if (differs(bytesOf(current.value), bytesOf(record.value))) writes.push(plannedWrite(record, current));
   }
-  return { writes, leased, same: records.length - writes.length - leased };
+  return { writes, same: records.length - writes.length };
 }
 
 /** Writes each key only if it is still as it was planned. @param {Exchange} exchange @param {PlannedWrite[]} writes */
 export function writeRecords(exchange, writes) {
   return batched(
     exchange,
-    writes.map(({ record, revision }) => ({
+    writes.map(({ record, revision, lease, expiresAt }) => ({
       put: {
         key: record.key,
         value: record.value,
-        ttl: ttlOf(record),
+        ttl: ttlOf(record) ?? remainingTtl({ expiresAt }),
+        lease,
         ...(revision ? { if_match: [revision] } : { if_absent: true }),
       },
     })),

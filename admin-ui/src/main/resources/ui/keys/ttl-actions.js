@@ -2,7 +2,7 @@
 // Changes of a key's TTL. They send no value, so they also work for values that the editor can't show.
 
 import { argument, bytesOf, escaped, label } from '../api/bytes.js';
-import { curl } from '../api/commands.js';
+import { curl, quoted } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { single } from './kv.js';
 
@@ -24,13 +24,9 @@ export function expireAction(exchange, { key, lease, mod_revision: revision }) {
       { label: 'Time to live', member: 'ttl', kind: 'duration', required: true, hint: 'Such as 30s, 5m, 2h or 1d' },
     ],
     send: ({ ttl }) => single(exchange, { expire: { key, ttl, if_match: [revision] } }),
-    commands: ({ ttl = '' }) => {
-      const time = ttl.match(/^[0-9.a-z]+$/)?.[0] ?? 'TIME';
-      return {
-        cli: `quorate kv expire --if-revision ${revision} ${argument(name)} ${time}`,
-        curl: curl('POST', `${path}&ttl=${time}`, undefined, { 'If-Match': `"${revision}"` }),
-      };
-    },
+    cli: ({ ttl = '' }) => `kv expire --if-revision ${revision} ${argument(name)} ${quoted(ttl)}`,
+    curl: ({ ttl }) =>
+      curl('POST', `${path}&ttl=${encodeURIComponent(ttl)}`, undefined, { 'If-Match': `"${revision}"` }),
   };
 }
 

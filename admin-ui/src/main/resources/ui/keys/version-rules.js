@@ -4,7 +4,6 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ApiError, request } from '../api/api.js';
 import { argument, bytesOf, encodedText, escaped, label, startsWith } from '../api/bytes.js';
-import { curl } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { count } from '../components/format.js';
 import { Page } from '../components/page.js';
@@ -46,17 +45,13 @@ function command(verb, tenant, prefix) {
 /**
  * @param {string} tenant
  * @param {Uint8Array} [fixed] the prefix; without it, the dialog asks for one
- * @param {number} [versions]
+ * @param {number} [current] the number of the rule to edit; without it, the rule must be new
  * @returns {import('../components/change.js').Action}
  */
-export function setRuleAction(tenant, fixed, versions = USUAL_VERSIONS) {
-  const path = pathOf(tenant);
+export function setRuleAction(tenant, fixed, current) {
+  const versions = current ?? USUAL_VERSIONS;
   const prefixOf = (/** @type {Members} */ members) =>
     fixed ?? bytesOf(members.all_keys ? '' : (members.prefix ?? 'PREFIX'));
-  const bodyOf = (/** @type {Members} */ members) => ({
-    prefix: encodedText(prefixOf(members)),
-    versions: members.versions ?? versions,
-  });
   /** @type {import('../components/change.js').Field[]} */
   const choice = [
     { label: 'Prefix', member: 'prefix', hint: 'Such as config/' },
@@ -69,21 +64,25 @@ export function setRuleAction(tenant, fixed, versions = USUAL_VERSIONS) {
     effect:
       "From each key's next write on, its last versions outlive the history window and its deletion. They count towards the storage quota. The number includes the current version, and 0 exempts the keys from the rule of a shorter prefix.",
     method: 'PUT',
-    path,
+    path: pathOf(tenant),
+    ...(current === undefined
+      ? {
+          headers: { 'If-None-Match': '*' },
+          taken: (_, members) => `There is already a rule for ${keysText(prefixOf(members))}. Edit that rule instead.`,
+        }
+      : { headers: { 'If-Match': '*' }, sendsChanges: true }),
+    shape: (members) => ({ prefix: encodedText(prefixOf(members)), versions: members.versions ?? versions }),
     fields: [
       ...(fixed ? [] : choice),
       { label: 'Versions', member: 'versions', kind: 'number', value: String(versions), required: true },
     ],
-    send: async (members) => {
+    send: async (members, send) => {
       if (!fixed && !members.prefix === !members.all_keys) {
         throw new ApiError(400, 'invalid_argument', 'Either enter a prefix, or tick All keys.', '');
       }
-      return request('PUT', path, bodyOf(members));
+      return send();
     },
-    commands: (members) => ({
-      cli: `quorate ${command('set', tenant, prefixOf(members))} ${bodyOf(members).versions}`,
-      curl: curl('PUT', path, bodyOf(members)),
-    }),
+    cli: (members) => `${command('set', tenant, prefixOf(members))} ${members.versions ?? versions}`,
   };
 }
 

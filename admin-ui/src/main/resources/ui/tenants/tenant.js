@@ -3,7 +3,8 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { request } from '../api/api.js';
+import { ifMatchKnown, request } from '../api/api.js';
+import { options } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { bytes, count, dateTime, duration, exactSize } from '../components/format.js';
 import { Page } from '../components/page.js';
@@ -78,13 +79,13 @@ class TenantPage extends Page {
         'They apply within about a second. Leave a field empty to remove that limit.',
         'PATCH',
         this.path(),
-        `quota set ${tenant.name} --max-bytes BYTES`,
+        (changes) => `quota set ${tenant.name}${options({ ...changes.quota, ...changes.rates })}`,
         {
           done: `Limits of ${tenant.name} saved`,
           body: {},
           act: 'Set the limits',
           warning: ({ quota: wanted }) =>
-            usage && (wanted?.max_bytes <= usage.bytes || wanted?.max_keys <= usage.keys)
+            usage && ((wanted?.max_bytes ?? Infinity) <= usage.bytes || (wanted?.max_keys ?? Infinity) <= usage.keys)
               ? `The tenant already has ${count(usage.keys)} keys and ${bytes(usage.bytes)}. With this quota, writes that add data will fail.`
               : '',
           fields: [
@@ -110,11 +111,14 @@ class TenantPage extends Page {
               kind: 'size',
             },
           ],
-          // An empty limit is taken away; those that are not shown stay.
-          shape: (members) => ({
-            quota: members.quota ? { ...members.quota, warn_percent: quota?.warn_percent ?? null } : null,
-            rates: { requests_per_second: null, bytes_per_second: null, ...members.rates },
-          }),
+          sendsChanges: true,
+          // The request changes single rates, but replaces the whole quota.
+          shape: (changes) => {
+            if (!changes.quota) return changes;
+            const whole = { ...quota, ...changes.quota };
+            return { ...changes, quota: whole.max_bytes === null && whole.max_keys === null ? null : whole };
+          },
+          conditions: (changes) => ifMatchKnown(changes.quota && tenant.etag),
         },
       ),
     );

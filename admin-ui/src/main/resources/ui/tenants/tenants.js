@@ -4,6 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
+import { options, quoted } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { bytes, count, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
@@ -52,7 +53,8 @@ class Tenants extends Page {
         'It can be used within about a second.',
         'POST',
         '/admin/v1/tenants',
-        'tenant create TENANT',
+        ({ name = 'NAME', owner, quota, etcd }) =>
+          `tenant create ${quoted(name)}${options({ owner: owner?.username, password_file: owner?.password && 'FILE', ...quota, shards: etcd && 1 })}`,
         {
           done: (tenant) => `Tenant ${tenant.name} created`,
           body: {},

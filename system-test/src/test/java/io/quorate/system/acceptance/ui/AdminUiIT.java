@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
@@ -87,6 +88,46 @@ final class AdminUiIT {
     screen.heading("Sign in to Quorate").waitFor();
     screen.page.reload();
     screen.heading("Sign in to Quorate").waitFor();
+  }
+
+  @Test
+  void aSignOutWithoutAGatewayClearsAllTabsAndLasts() {
+    screen = wide().open("/ui/").signIn("system", cluster.username(), cluster.password());
+    screen.heading("Healthy").waitFor();
+    BrowserContext browser = screen.page.context();
+    Page other = browser.newPage();
+    other.navigate(cluster.url() + "/ui/groups");
+    other.getByText("admin@system").waitFor();
+
+    cluster.killGateway();
+    try {
+      screen.button("Sign out").click();
+      screen.waitForText("This browser is signed out.");
+      other.getByText("Sign in to Quorate").waitFor();
+      assertThat(screen.page.locator("body").innerText()).doesNotContain("admin", "Healthy");
+      assertThat(other.locator("body").innerText()).doesNotContain("admin", "g1");
+      assertThat(browser.cookies()).hasSize(1);
+    } finally {
+      cluster.startGateway();
+    }
+    screen.heading("Sign in to Quorate").waitFor();
+    assertThat(browser.cookies()).isEmpty();
+  }
+
+  @Test
+  void aSignOutThatDidNotReachTheGatewayIsCompletedByTheNextVisit() {
+    screen = wide().open("/ui/").signIn("system", cluster.username(), cluster.password());
+    screen.heading("Healthy").waitFor();
+    screen.page.route("**/ui/session", Route::abort);
+    screen.button("Sign out").click();
+    screen.waitForText("This browser is signed out.");
+
+    BrowserContext browser = screen.page.context();
+    assertThat(browser.cookies()).hasSize(1);
+    Page later = browser.newPage();
+    later.navigate(cluster.url() + "/ui/");
+    later.getByText("Sign in to Quorate").waitFor();
+    assertThat(browser.cookies()).isEmpty();
   }
 
   @Test

@@ -49,11 +49,13 @@ final class ClusterMapUiIT {
     try (GatewayOnFakes cluster = cluster(6, 3, 4, 0);
         Screen screen = signIn(cluster)) {
       List<String> sent = new ArrayList<>();
+      List<String> conditions = new ArrayList<>();
       screen.page.route(
           url -> url.endsWith("/v1/leader-zones"),
           route -> {
             if (route.request().method().equals("PUT")) {
               sent.add(route.request().postData());
+              conditions.add(route.request().headers().getOrDefault("if-match", "none"));
               route.fulfill(new Route.FulfillOptions().setStatus(204));
             } else {
               route.resume();
@@ -68,6 +70,7 @@ final class ClusterMapUiIT {
         screen.waitForText("Leader zones set");
       }
       assertThat(sent).containsExactly("{\"zones\":[\"z2\",\"z1\"]}", "{\"zones\":[]}");
+      assertThat(conditions).allMatch(tag -> tag.matches("\"[0-9a-f]{32}\""));
       assertThat(screen.shoot("leader-zones").axe()).isEmpty();
     }
   }

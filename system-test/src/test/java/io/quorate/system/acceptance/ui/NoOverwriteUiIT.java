@@ -8,6 +8,7 @@ import com.microsoft.playwright.Locator.WaitForOptions;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
+import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
@@ -16,16 +17,20 @@ import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Dialogs change what the user means to change, and nothing else. */
 @SlowTest
@@ -219,6 +224,199 @@ final class NoOverwriteUiIT {
     staff("role delete audit --tenant default");
   }
 
+  @Test
+  void aFormOfLimitsUndoesNoOtherLimit() throws IOException {
+    staff("tenant create limited --shards 1 --max-keys 100");
+    open("system", "/ui/tenants/limited").button("Set limits…").click();
+    assertThat(screen.button("Set the limits").isDisabled()).isTrue();
+    staff("quota set limited --max-keys 200 --bytes-per-second 5000");
+    fill("Requests a second", "50");
+    screen.button("Set the limits").click();
+    screen.waitForText("Limits of limited saved.");
+    assertThat(limits("limited")).isEqualTo("null 200 50 5000");
+
+    screen.waitForText("of 200");
+    screen.button("Set limits…").click();
+    staff("quota set limited --max-keys 300");
+    fill("Storage", "1 MiB");
+    screen.button("Set the limits").click();
+    screen.waitForText("Limits of limited: another request has");
+    assertThat(limits("limited")).isEqualTo("null 300 50 5000");
+
+    screen.waitForText("of 300");
+    screen.button("Set limits…").click();
+    fill("Storage", "1 MiB");
+    fill("Data a second", "");
+    screen.button("Set the limits").click();
+    screen.waitForText("Limits of limited saved.");
+    assertThat(limits("limited")).isEqualTo("1048576 300 50 null");
+  }
+
+  private static String limits(String tenant) throws IOException {
+    JsonNode info = cluster.admin().get("/admin/v1/tenants/" + tenant);
+    return Stream.of(
+            "/quota/max_bytes",
+            "/quota/max_keys",
+            "/rates/requests_per_second",
+            "/rates/bytes_per_second")
+        .map(limit -> info.at(limit).asText("null"))
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void aFormOfTheAuditLogSendsOnlyWhatWasChanged() throws IOException {
+    open("system", "/ui/settings").button("Change…").click();
+    staff("audit settings --max-age 400d");
+    fill("Maximum entries in each tenant log", "54321");
+    screen.button("Save").click();
+    screen.waitForText("kept for 400 days");
+    screen.waitForText("54,321 for each tenant");
+  }
+
+  @Test
+  void aFormOfAVersionRuleUndoesNoCreationAndNoDeletion() throws IOException {
+    open("default", "/ui/").button("Add a rule…").click();
+    staff("kv version-rule set --tenant default kept/ 50");
+    fill("Prefix", "kept/");
+    screen.button("Set the rule").click();
+    screen.waitForText("There is already a rule for keys that begin with kept/.");
+    assertThat(
+            cluster
+                .admin()
+                .get("/admin/v1/tenants/default/version-rules")
+                .findValuesAsText("versions"))
+        .containsExactly("50");
+
+    screen.open("/ui/").button("Edit the rule for keys that begin with kept/").click();
+    assertThat(screen.button("Set the rule").isDisabled()).isTrue();
+    staff("kv version-rule delete --tenant default kept/");
+    fill("Versions", "5");
+    screen.button("Set the rule").click();
+    screen.waitForText("since it was read");
+    screen.waitForText("No rule keeps versions.");
+  }
+
+  @Test
+  void aStaleFormOfASharedCaRestoresNoCertificate(@TempDir Path files) throws Exception {
+    CertificateAuthority authority = new CertificateAuthority(files);
+    authority.create();
+    staff("etcd shared-ca set fleet " + authority.certificateFile());
+    open("system", "/ui/tenants/system").button("Change fleet").click();
+    assertThat(screen.page.getByLabel("CA certificates").inputValue())
+        .isEqualToIgnoringWhitespace(Files.readString(authority.certificateFile()));
+
+    staff("etcd shared-ca set fleet --none --yes");
+    screen.page.locator("dialog button.primary").click();
+    screen.waitForText("since it was read");
+    assertThat(cluster.admin().get("/admin/v1/etcd/shared-cas").requiredAt("/items/0/certificates"))
+        .isEmpty();
+
+    screen.button("Change fleet").click();
+    staff("etcd shared-ca delete fleet --yes");
+    screen.page.locator("dialog button.primary").click();
+    screen.waitForText("A shared CA lets the etcd clients");
+    assertThat(cluster.admin().get("/admin/v1/etcd/shared-cas").required("items")).isEmpty();
+  }
+
+  @Test
+  void theCommandsOfAFormDoWhatItWouldDo() throws IOException {
+    open("system", "/ui/nodes").button("Restart nodes…").click();
+    screen.page.locator("dialog [value=n1]").check();
+    assertThat(command("CLI")).isEqualTo("quorate cluster roll n1");
+    assertThat(command("curl")).contains("-d '{\"nodes\":[\"n1\"]}'");
+
+    screen.open("/ui/tenants").button("Create a tenant…").click();
+    fill("Name", "shown");
+    fill("Storage quota", "2 KiB");
+    runTheCommand();
+    fill("First user (an owner)", "ann");
+    fill("Password of that user", "never on the screen");
+    assertThat(command("CLI")).contains("--owner=ann --password-file=FILE");
+    assertThat(command("curl")).contains("{\"username\":\"ann\",\"password\":\"PASSWORD\"}");
+
+    screen.open("/ui/tenants/shown").button("Set limits…").click();
+    fill("Keys", "7");
+    assertThat(command("curl")).contains("If-Match", "\"max_bytes\":2048", "\"max_keys\":7");
+    runTheCommand();
+    assertThat(limits("shown")).isEqualTo("2048 7 null null");
+
+    screen.open("/ui/tenants/shown?tab=access").button("Create a role…").click();
+    fill("Name", "clerk");
+    fill("Prefix 1", "bills/");
+    screen.page.getByLabel("Access 1").selectOption("read and write");
+    assertThat(command("CLI"))
+        .isEqualTo("quorate role create clerk --tenant shown --read=bills/ --write=bills/");
+    runTheCommand();
+
+    screen.open("/ui/tenants/shown?tab=access").button("Create a user…").click();
+    fill("User name", "robot");
+    screen.page.locator("[value=clerk]").check();
+    screen.page.getByLabel("Service account").check();
+    runTheCommand();
+    JsonNode robot = cluster.admin().get("/admin/v1/users/robot?tenant=shown");
+    assertThat(robot.required("roles")).hasToString("[\"clerk\"]");
+    assertThat(robot.required("service_account").asBoolean()).isTrue();
+  }
+
+  /** A line of "Show as curl / CLI" in the open dialog. */
+  private String command(String tool) {
+    return screen
+        .page
+        .locator("dialog .command:has(> span:text-is('%s')) code".formatted(tool))
+        .textContent();
+  }
+
+  private void runTheCommand() throws IOException {
+    staff(command("CLI").substring("quorate ".length()));
+  }
+
+  @Test
+  void anImportKeepsTheTtlAndTheLeaseOfAKey() throws IOException {
+    try (KvApi kv = new KvApi(cluster)) {
+      String lease = kv.postJson("/v1/leases", "{\"ttl\":\"1h\"}").json().required("id").asText();
+      for (String target : List.of("held?lease=" + lease, "timed?ttl=1h", "retimed?ttl=1h")) {
+        assertThat(kv.send("PUT", "/v1/kv/ending/" + target, new byte[0]).status()).isEqualTo(201);
+      }
+      open("default", "/ui/keys?prefix=ending/").button("Import…").click();
+      preview(
+          """
+          {"key":"held","value":"new"}
+          {"key":"timed","value":"new"}
+          {"key":"retimed","value":"new","expires_in_ms":36000000}
+          """,
+          StandardCharsets.UTF_8);
+      screen.page.getByLabel("Overwrite").check();
+      screen.waitForText("Keep their TTL or lease (2)");
+      screen.button("Write 3 keys").click();
+      screen.waitForText("Wrote 3 keys.");
+
+      assertThat(kv.scan("ending/").values()).containsOnly("new");
+      List<JsonNode> keys = kv.items("/v1/kv?prefix=ending/");
+      assertThat(keys.get(0).path("lease").asText()).isEqualTo(lease);
+      assertThat(keys.get(1).path("expires_in_ms").asLong()).isGreaterThan(30_000_000);
+      assertThat(keys.get(2).path("expires_in_ms").asLong()).isBetween(3_000_000L, 3_660_000L);
+    }
+  }
+
+  @Test
+  void aSignOutClearsTheValuesAndDraftsOfAnotherTab() throws IOException {
+    try (KvApi kv = new KvApi(cluster)) {
+      kv.put("private/pin", "seven four one");
+    }
+    open("default", "/ui/keys?prefix=private/&key=private/pin").waitForText("seven four one");
+    screen.button("Edit").click();
+    screen.enterValue("an unsaved draft");
+    Page other = screen.page.context().newPage();
+    other.navigate(screen.page.url());
+    other.getByText("Sign out").click();
+
+    screen.heading("Sign in to Quorate").waitFor();
+    assertThat(screen.page.content()).doesNotContain("seven four one", "an unsaved draft");
+    other.getByText("Sign in to Quorate").waitFor();
+    screen.signIn("default", "admin", cluster.password()).button("Edit").waitFor();
+    assertThat(screen.page.content()).contains("seven four one").doesNotContain("an unsaved draft");
+  }
+
   private static List<String> rolesOfAda() throws IOException {
     JsonNode roles = cluster.admin().get("/admin/v1/users/ada?tenant=default").required("roles");
     return StreamSupport.stream(roles.spliterator(), false).map(JsonNode::asText).toList();
@@ -288,7 +486,11 @@ final class NoOverwriteUiIT {
   }
 
   private void fill(String label, String text) {
-    screen.page.getByLabel(label, new Page.GetByLabelOptions().setExact(true)).fill(text);
+    screen
+        .page
+        .getByLabel(label, new Page.GetByLabelOptions().setExact(true))
+        .and(screen.page.locator("input"))
+        .fill(text);
   }
 
   private static void staff(String command) throws IOException {

@@ -204,8 +204,7 @@ final class TeamPagesIT {
 
     screen.button("Copy folder…").click();
     screen.typeAt("To the folder", "to\n");
-    screen.waitForText("Kept, with other values (1): to/a");
-    screen.waitForText("Skipped, because of a lease: 1");
+    screen.waitForText("Kept, with other values (2): to/a");
     assertThat(screen.shoot("team-copy").axe()).isEmpty();
     screen.button("Write 1 key").click();
     screen.button("Close").click();
