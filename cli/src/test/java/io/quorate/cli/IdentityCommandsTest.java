@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IdentityCommandsTest {
   private static final String ADA =
@@ -200,5 +202,28 @@ class IdentityCommandsTest {
 
     assertThat(cli.run("session", "list", "--user", "ada").out()).contains("s1", "10.0.0.1");
     assertThat(cli.run("session", "revoke", "ada", "s1").err()).isEqualTo("1 session ended\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "session revoke ada",
+        "api-key revoke k1",
+        "user disable ada",
+        "user update ada --no-roles",
+        "user password ada",
+        "user delete ada --yes"
+      })
+  void aRevocationWaitsForTheServersThatLackIt(String command) {
+    gateway
+        .staff("DELETE /admin/v1/sessions?user=ada", "{\"ended\":1}")
+        .staff("DELETE /admin/v1/api-keys/k1", "")
+        .staff("PATCH /admin/v1/users/ada", ADA.formatted(""))
+        .staff("POST /admin/v1/users/ada/password", ADA.formatted(""))
+        .staff("DELETE /admin/v1/users/ada", "")
+        .unconfirmedFor(3);
+
+    assertThat(cli.run(command.split(" ")).err())
+        .contains("not confirmed by node n4", "Each server has the change");
   }
 }

@@ -93,6 +93,7 @@ public final class ApplyCommand extends ResultCommand {
         shell.say(
             "New users can sign in after `quorate user password` or `quorate api-key create`.");
       }
+      awaitRevocation();
     }
     return reportsDrift && !steps.isEmpty() ? ExitCode.DIFFERENT : ExitCode.OK;
   }

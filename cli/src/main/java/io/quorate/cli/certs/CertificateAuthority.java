@@ -91,13 +91,24 @@ public record CertificateAuthority(Path directory) {
       List<String> addresses,
       Duration lifetime)
       throws IOException {
+    return issue(holder, name, hosts, addresses, Signer.fromNow(lifetime));
+  }
+
+  /** Generates a key and issues a certificate for a given period. */
+  public Path issue(
+      CertificateKind holder,
+      String name,
+      List<String> hosts,
+      List<String> addresses,
+      Signer.Validity validity)
+      throws IOException {
     for (String address : addresses) {
       UsageChecks.check(IPAddress.isValid(address), "--ip must be an IP address, not " + address);
     }
     MachineAuthority authority = authority();
     List<GeneralName> names =
         authority.check(holder, name, Stream.concat(hosts.stream(), addresses.stream()).toList());
-    Signed leaf = Signer.leaf(authority.signer(), holder, name, names, lifetime);
+    Signed leaf = Signer.leaf(authority.signer(), holder, name, names, validity);
     List<X509Certificate> chain = new ArrayList<>(List.of(leaf.certificate()));
     if (authority.chain().quorateRoot().isPresent()) {
       // A client may have only the root, and an earlier issuing authority.

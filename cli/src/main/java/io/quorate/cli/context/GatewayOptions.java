@@ -5,6 +5,8 @@ import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.proto.op.Limits;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /**
@@ -14,13 +16,15 @@ import picocli.CommandLine.Mixin;
 public class GatewayOptions extends ShellCommand {
   @Mixin protected ConnectionOptions connection = new ConnectionOptions();
 
+  private @Nullable QuorateClient lastClient;
+
   /** Connects as a user of a tenant. */
   public QuorateClient client() {
     return client(Audience.DATA);
   }
 
   public QuorateClient client(Audience audience) {
-    return connection.open(shell, audience).client();
+    return connect(audience).client();
   }
 
   /** The options with which a printed command reaches the same cluster. */
@@ -29,7 +33,17 @@ public class GatewayOptions extends ShellCommand {
   }
 
   public ConnectionOptions.Connection connect(Audience audience) {
-    return connection.open(shell, audience);
+    ConnectionOptions.Connection opened = connection.open(shell, audience);
+    lastClient = opened.client();
+    return opened;
+  }
+
+  /** Waits until the changes of rights that this command has made are in force on all servers. */
+  public void awaitRevocation() {
+    shell.out().flush();
+    new RevocationWait(
+            Objects.requireNonNull(lastClient).admin()::call, shell::say, System::nanoTime)
+        .run();
   }
 
   /** Connects as staff. */

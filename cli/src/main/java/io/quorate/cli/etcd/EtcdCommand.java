@@ -151,6 +151,9 @@ public final class EtcdCommand extends CommandGroup {
     options.print(
         add || confirmation.isSkipped() ? ConditionalUpdate.retried(update) : update.attempt(),
         access -> describe(setup, access));
+    if (!add || takeOver) {
+      options.awaitRevocation();
+    }
   }
 
   static List<ClientCa> read(Shell shell, List<Path> files) throws IOException {
@@ -232,6 +235,7 @@ public final class EtcdCommand extends CommandGroup {
     options.print(
         ConditionalUpdate.retried(() -> remove(admin, scope.tenant, named.get(0))),
         access -> describe(setup, access));
+    options.awaitRevocation();
   }
 
   /** Reads the authorities again, since they may have changed during the confirmation. */

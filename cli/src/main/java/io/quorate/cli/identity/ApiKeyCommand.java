@@ -94,5 +94,6 @@ public final class ApiKeyCommand extends CommandGroup {
       @Parameters(paramLabel = "ID", description = "The id, as shown by quorate api-key list.")
           String id) {
     tenant.identities(options).deleteApiKey(id);
+    options.awaitRevocation();
   }
 }

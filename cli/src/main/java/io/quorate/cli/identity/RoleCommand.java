@@ -73,6 +73,7 @@ public final class RoleCommand extends CommandGroup {
     removed.forEach(grant -> shell.say("removed: " + RecordFormatter.grant(grant)));
     if (!removed.isEmpty()) {
       shell.say("note: an update replaces all grants of the role, unless you give --add");
+      options.awaitRevocation();
     }
   }
 
@@ -116,6 +117,7 @@ public final class RoleCommand extends CommandGroup {
       footer = "  quorate role delete billing")
   void delete(@Mixin GatewayOptions options, @Mixin RoleArgument role) {
     role.admin(options).deleteRole(role.tenant, role.name);
+    options.awaitRevocation();
   }
 
   private static void show(ResultOptions options, RoleInfo role) {

@@ -40,7 +40,7 @@ public final class SessionCommand extends CommandGroup {
   @Command(
       name = "revoke",
       header = "End all sessions of a user, or one.",
-      description = "Takes effect on all gateways and nodes within five seconds.",
+      description = "Waits until no gateway or node accepts them.",
       footer = {"  quorate session revoke ada", "  quorate session revoke ada 0123456789abcdef"})
   void revoke(
       @Mixin GatewayOptions options,
@@ -54,5 +54,6 @@ public final class SessionCommand extends CommandGroup {
           @Nullable String session) {
     int ended = tenant.identities(options).endSessions(user, session);
     shell.say(ended == 1 ? "1 session ended" : ended + " sessions ended");
+    options.awaitRevocation();
   }
 }

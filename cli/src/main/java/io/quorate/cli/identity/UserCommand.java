@@ -145,6 +145,7 @@ public final class UserCommand extends CommandGroup {
     show(
         options,
         user.identities(options).setRoles(user.name, wanted.isEmpty ? List.of() : wanted.roles));
+    options.awaitRevocation();
   }
 
   @Command(
@@ -157,6 +158,7 @@ public final class UserCommand extends CommandGroup {
       footer = "  quorate user password ada")
   void password(@Mixin ResultOptions options, @Mixin UserArgument user) {
     show(options, user.identities(options).resetPassword(user.name));
+    options.awaitRevocation();
   }
 
   @Command(
@@ -169,6 +171,7 @@ public final class UserCommand extends CommandGroup {
       footer = {"  quorate user disable ada", "  quorate user disable corp:ada@example.com"})
   void disable(@Mixin ResultOptions options, @Mixin UserArgument user) {
     show(options, user.identities(options).setDisabled(user.name, true));
+    options.awaitRevocation();
   }
 
   @Command(
@@ -201,6 +204,7 @@ public final class UserCommand extends CommandGroup {
         "This deletes user " + user.name + " and all API keys of that user.",
         user.name);
     user.identities(options).deleteUser(user.name);
+    options.awaitRevocation();
   }
 
   private void show(ResultOptions options, UserInfo user) {

@@ -230,6 +230,7 @@ public final class IssuerCommand extends CommandGroup {
                     Objects.requireNonNullElse(add, List.of()),
                     false,
                     null)));
+    options.awaitRevocation();
   }
 
   @Command(
@@ -294,6 +295,7 @@ public final class IssuerCommand extends CommandGroup {
       @Mixin GatewayOptions options,
       @Parameters(paramLabel = "NAME", description = "The issuer.") String name) {
     options.admin().deleteIssuer(name);
+    options.awaitRevocation();
   }
 
   private static Optional<IssuerInfo> find(Admin admin, String name) {

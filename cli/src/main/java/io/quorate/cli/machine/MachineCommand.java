@@ -171,6 +171,7 @@ public final class MachineCommand extends CommandGroup {
           "warning: its node stays in the cluster until you run: quorate cluster decommission "
               + name);
     }
+    options.awaitRevocation();
   }
 
   @Command(

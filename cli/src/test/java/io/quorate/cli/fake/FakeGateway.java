@@ -57,6 +57,7 @@ public final class FakeGateway implements AutoCloseable {
   private final Map<String, ErrorCode> staffRefusals = new HashMap<>();
   private final List<String> targets = new CopyOnWriteArrayList<>();
   private volatile String lastBody = "";
+  private final AtomicInteger unconfirmedChecks = new AtomicInteger();
   private final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
   private final ConcurrentLinkedQueue<ErrorCode> refusals = new ConcurrentLinkedQueue<>();
   private final AtomicReference<Consumer<String>> beforeRequest =
@@ -193,6 +194,11 @@ public final class FakeGateway implements AutoCloseable {
     dataResponses.put(path, body);
   }
 
+  /** The node n4 lacks a revocation in so many checks, which {@link #requests} leaves out. */
+  public void unconfirmedFor(int checks) {
+    unconfirmedChecks.set(checks);
+  }
+
   /** A staff route fails with that. */
   public void refuseStaff(String methodAndPath, ErrorCode code) {
     staffRefusals.put(methodAndPath, code);
@@ -206,6 +212,13 @@ public final class FakeGateway implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String target = exchange.getRequestURI().toString();
+      if (target.startsWith("/admin/v1/unconfirmed-servers")) {
+        String servers = unconfirmedChecks.getAndDecrement() > 0 ? "\"node n4\"" : "";
+        json(
+            exchange,
+            "{\"revision\":7,\"servers\":[%s],\"remaining_ms\":60000}".formatted(servers));
+        return;
+      }
       targets.add(exchange.getRequestMethod() + " " + target);
       beforeRequest.get().accept(exchange.getRequestMethod() + " " + target);
       byte[] body = exchange.getRequestBody().readAllBytes();

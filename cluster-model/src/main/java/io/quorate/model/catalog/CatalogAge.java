@@ -1,6 +1,7 @@
 package io.quorate.model.catalog;
 
 import io.quorate.internal.v1.CatalogConfirmation;
+import io.quorate.internal.v1.CatalogLease;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.error.ErrorCode;
 import java.util.OptionalLong;
@@ -9,7 +10,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The age of a server's catalog: the time since a quorum of {@code meta} confirmed that it lacks no
- * change. Only monotonic clocks are used, and servers exchange only durations. Thread-safe.
+ * change. A confirmation is a lease: the server serves clients until the age reaches its limit.
+ * Only monotonic clocks are used, and servers exchange only durations. Thread-safe.
  */
 public final class CatalogAge {
   /**
@@ -22,6 +24,9 @@ public final class CatalogAge {
 
   /** The time within which changes reach all servers. */
   public static final long PROMISED_MS = 5_000;
+
+  /** The default limit of the age. */
+  public static final long DEFAULT_MAX_MS = 60_000;
 
   /** The age above which health reports it: longer than an election and a change of the source. */
   private static final long REPORTED_MS = 10_000;
@@ -36,16 +41,17 @@ public final class CatalogAge {
   private final LongSupplier nanoTime;
   private final long createdAtNanos;
   private volatile OptionalLong confirmedAt = OptionalLong.empty();
+  private volatile long revision;
 
-  /** Creates an age without a limit. */
+  /** Creates an age with the default limit. */
   public CatalogAge() {
-    this(0, System::nanoTime);
+    this(DEFAULT_MAX_MS, System::nanoTime);
   }
 
   /**
    * Creates the age of a catalog that is not confirmed yet.
    *
-   * @param maxMs the age above which requests are rejected; 0: none
+   * @param maxMs the age above which requests are rejected
    */
   public CatalogAge(long maxMs, LongSupplier nanoTime) {
     this.maxMs = maxMs;
@@ -63,6 +69,18 @@ public final class CatalogAge {
       confirmedAt = OptionalLong.of(atNanos);
     }
     return isNews;
+  }
+
+  /** Records that the catalog has all changes up to this revision of {@code meta}. */
+  public void confirmRevision(long confirmed) {
+    revision = confirmed;
+  }
+
+  /** The lease of a server that has this view, for its reports. */
+  public CatalogLease.Builder lease(CatalogView view) {
+    return CatalogLease.newBuilder()
+        .setRevision(Math.max(revision, view.getRevision()))
+        .setRemainingMs(maxMs);
   }
 
   /** The age; before the first confirmation, the time since the server started. */
@@ -88,7 +106,7 @@ public final class CatalogAge {
 
   /** Whether the catalog is older than the operator allows. */
   public boolean isExpired(CatalogView view) {
-    return maxMs > 0 && !isWithin(maxMs) && isReliableIn(view);
+    return !isWithin(maxMs) && isReliableIn(view);
   }
 
   /**
@@ -107,7 +125,9 @@ public final class CatalogAge {
     OptionalLong at = confirmedAt;
     long nowNanos = nanoTime.getAsLong();
     CatalogConfirmation.Builder confirmation =
-        CatalogConfirmation.newBuilder().setStreamNanos(nowNanos - requestedAtNanos);
+        CatalogConfirmation.newBuilder()
+            .setStreamNanos(nowNanos - requestedAtNanos)
+            .setRevision(revision);
     at.ifPresent(nanos -> confirmation.setAgeNanos(nowNanos - nanos));
     return CatalogView.newBuilder().setConfirmation(confirmation).build();
   }

@@ -45,6 +45,7 @@ public final class CatalogKeys {
 
   public static final String USERS = VIEW_START + "user/";
   public static final String VIEW_END = USERS;
+  public static final String DELETED_USERS = VIEW_START + "users-deleted/";
 
   public static final String SESSIONS = "session/";
   private static final String SESSION_ALLOWANCES = "session-allowance/";
@@ -90,7 +91,7 @@ public final class CatalogKeys {
    * Sessions end with the cluster, and the restoring cluster has its own nodes, groups and routes.
    */
   public static final List<String> RESTORED =
-      List.of(API_KEYS, AUDIT_SETTINGS, ISSUERS, ROLES, TENANTS, USERS);
+      List.of(API_KEYS, AUDIT_SETTINGS, ISSUERS, ROLES, TENANTS, USERS, DELETED_USERS);
 
   private CatalogKeys() {}
 
@@ -169,6 +170,11 @@ public final class CatalogKeys {
   /** A user's key: names are only unique within a tenant. */
   public static String user(int tenantId, String username) {
     return users(tenantId) + username;
+  }
+
+  /** The key of the list of a tenant's deleted users. */
+  public static String deletedUsers(int tenantId) {
+    return DELETED_USERS + padded(10, tenantId) + "/";
   }
 
   /** The key of the head of a tenant's audit log. The log of {@code system} has all lines. */
@@ -254,6 +260,7 @@ public final class CatalogKeys {
   public static List<String> ofTenant(int tenantId) {
     return List.of(
         users(tenantId),
+        deletedUsers(tenantId),
         roles(tenantId),
         sessions(tenantId),
         sessionAllowances(tenantId),

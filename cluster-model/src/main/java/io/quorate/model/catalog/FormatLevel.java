@@ -66,10 +66,13 @@ public enum FormatLevel {
   OPERATIONS(15),
 
   /** Shared client CAs, and many roles in one tenant. */
-  FLEET(16);
+  FLEET(16),
+
+  /** Records of deleted users, and reports of the servers' leases on the catalog. */
+  SAFE_DEFAULTS(17);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = FLEET;
+  public static final FormatLevel SUPPORTED = SAFE_DEFAULTS;
 
   private final int number;
 

@@ -56,9 +56,15 @@ public final class Signer {
           now.minus(Collections.min(List.of(CLOCK_DIFFERENCE, lifetime.dividedBy(20)))),
           now.plus(lifetime));
     }
+
+    /** This period without its part before a time. */
+    public Validity notBefore(Instant earliest) {
+      return from.isBefore(earliest) ? new Validity(earliest, until) : this;
+    }
   }
 
-  private static Validity fromNow(Duration lifetime) {
+  /** The backdated period of a certificate that is issued now. */
+  public static Validity fromNow(Duration lifetime) {
     Instant now = Instant.now();
     return new Validity(now.minus(CLOCK_DIFFERENCE), now.plus(lifetime));
   }
@@ -136,10 +142,19 @@ public final class Signer {
       String name,
       List<GeneralName> hosts,
       Duration lifetime) {
+    return leaf(authority, holder, name, hosts, fromNow(lifetime));
+  }
+
+  /** Issues a leaf certificate for a given period. */
+  public static Signed leaf(
+      Signed authority,
+      CertificateKind holder,
+      String name,
+      List<GeneralName> hosts,
+      Validity validity) {
     KeyPair keys = newKeys();
     return new Signed(
-        certify(authority, holder, name, hosts, keys.getPublic(), fromNow(lifetime)),
-        keys.getPrivate());
+        certify(authority, holder, name, hosts, keys.getPublic(), validity), keys.getPrivate());
   }
 
   /** Issues a leaf certificate for a key that was generated elsewhere. */

@@ -13,7 +13,7 @@ final class CatalogAgeTest {
   private static final long OFFSET = -777 * SECOND;
   private static final CatalogView VIEW = at(FormatLevel.LONG_RUNNING);
   private long now;
-  private final CatalogAge sender = new CatalogAge(0, () -> now + OFFSET);
+  private final CatalogAge sender = new CatalogAge(5_000, () -> now + OFFSET);
   private final CatalogAge age = new CatalogAge(5_000, () -> now);
 
   @Test
@@ -36,14 +36,14 @@ final class CatalogAgeTest {
   }
 
   @Test
-  void aCatalogExpiresOnlyWithALimitAndAfterTheUpgrade() {
+  void aCatalogExpiresAtItsLimitAfterTheUpgrade() {
     age.confirm(0);
     now = 5 * SECOND;
     assertThat(age.isExpired(VIEW)).isFalse();
     now = 6 * SECOND;
 
     assertThatThrownBy(() -> age.requireUnexpired(VIEW)).hasMessageContaining("stale catalog");
-    assertThat(sender.isExpired(VIEW)).isFalse();
+
     assertThat(age.isExpired(at(FormatLevel.TRANSACTIONS))).isFalse();
   }
 

@@ -85,7 +85,8 @@ public record AdminRoutes(
   @Override
   public void mount(Router router) {
     AuditTrail trail = new AuditTrail(vertx, client);
-    ActionRoutes routes = new ActionRoutes(router, access, trail, probe::forget);
+    ActionRoutes routes =
+        new ActionRoutes(router, access, trail, client.revocations(), probe::forget);
     new SettingsActions(catalogs, client, nodes, settings).mount(routes);
     new ClusterActions(client, this::view, this::newestView).mount(routes);
     new NodeActions(client, this::view, this::newestView).mount(routes);

@@ -81,6 +81,7 @@ public final class CatalogClient {
   private final NodeClient nodes;
   private final CatalogSource catalogs;
   private final CatalogCalls calls;
+  private final RevocationProgress revocations;
   private Consumer<JobRecord> tracedJobs = job -> {};
 
   /**
@@ -93,6 +94,11 @@ public final class CatalogClient {
     this.nodes = nodes;
     this.catalogs = catalogs;
     this.calls = new CatalogCalls(nodes, catalogs, patienceMs);
+    this.revocations = new RevocationProgress(nodes, catalogs, calls);
+  }
+
+  public RevocationProgress revocations() {
+    return revocations;
   }
 
   /** Sets the listener for the jobs that traced requests start through this client. */

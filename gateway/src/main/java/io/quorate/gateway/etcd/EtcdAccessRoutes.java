@@ -49,7 +49,9 @@ public record EtcdAccessRoutes(
 
   @Override
   public void mount(Router router) {
-    ActionRoutes routes = new ActionRoutes(router, access, new AuditTrail(vertx, client), () -> {});
+    ActionRoutes routes =
+        new ActionRoutes(
+            router, access, new AuditTrail(vertx, client), client.revocations(), () -> {});
     routes.serve(
         GetEtcdAccess.class,
         call ->

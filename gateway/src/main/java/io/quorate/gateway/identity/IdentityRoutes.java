@@ -1,6 +1,7 @@
 package io.quorate.gateway.identity;
 
 import io.quorate.client.admin.AccessToken;
+import io.quorate.client.admin.RevocationRequests.ListUnconfirmedServers;
 import io.quorate.client.admin.TenantRequests.ReadTenant;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.audit.AuditTrail;
@@ -34,13 +35,18 @@ public record IdentityRoutes(
     implements RouteModule {
   @Override
   public void mount(Router router) {
-    ActionRoutes routes = new ActionRoutes(router, access, new AuditTrail(vertx, client), () -> {});
+    ActionRoutes routes =
+        new ActionRoutes(
+            router, access, new AuditTrail(vertx, client), client.revocations(), () -> {});
     TenantRecords records = new TenantRecords(catalogs, client);
     new UserActions(records, passwords).mount(routes);
     new ApiKeyActions(records).mount(routes);
     new SessionActions(records).mount(routes);
     new RoleActions(catalogs, client).mount(routes);
     routes.serve(ReadTenant.class, this::readToken);
+    routes.serve(
+        ListUnconfirmedServers.class,
+        call -> client.revocations().await(call.request().revision(), call.caller().isStaff()));
   }
 
   private Future<AccessToken> readToken(ActionRoutes.Call<ReadTenant> call) {

@@ -196,6 +196,7 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         oneTime,
         displayName,
         warning,
+        Timestamps.orNull(user.getCertificatesFromMs()),
         RightsTags.of(DefinitionTags.rights(user), records.catalogs()));
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.Schema;
 import io.quorate.client.admin.Tagged;
 import io.quorate.client.admin.UserRequests.Page;
+import io.quorate.gateway.admin.action.RevocationHeader;
 import io.quorate.proto.admin.AdminAction;
 import io.quorate.proto.admin.AdminAction.Location;
 import io.quorate.proto.admin.Member;
@@ -126,6 +127,12 @@ final class AdminDescription {
             .put("Cache-Control", ref("headers", "NoStore"));
     if (action.response().isTypeOrSubTypeOf(Tagged.class)) {
       headers.put("ETag", JsonObject.of("schema", JsonObject.of("type", "string")));
+    }
+    if (RevocationHeader.isOf(action)) {
+      headers.put(
+          RevocationHeader.NAME,
+          JsonObject.of(
+              "description", RevocationHeader.MEANING, "schema", JsonObject.of("type", "string")));
     }
     JsonObject success = new JsonObject().put("description", "Done").put("headers", headers);
     if (action.response().hasRawClass(byte[].class)) {

@@ -1,6 +1,7 @@
 package io.quorate.gateway.routing;
 
 import io.quorate.gateway.upstream.UpstreamOptions;
+import io.quorate.internal.v1.CatalogLease;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.model.catalog.CatalogAge;
@@ -42,8 +43,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the catalog current through one Catalog/Watch stream to any node. When the stream ends, it
  * is retried at the next node after a backoff; when the catalog is suspected to be stale or has
- * grown old, at once. The last catalog stays in use meanwhile, so a gateway without any contact
- * still routes.
+ * grown old, at once. The last catalog stays in use meanwhile, until it expires.
  *
  * <p>One per process. Its streams live on one event loop; readers on all threads see what is
  * published through one volatile field.
@@ -131,6 +131,12 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   public boolean expired() {
     Published now = published;
     return now != null && age.isExpired(now.view());
+  }
+
+  /** This gateway's lease on its catalog, without its name. */
+  public CatalogLease.Builder lease() {
+    Published now = published;
+    return age.lease(now == null ? CatalogView.getDefaultInstance() : now.view());
   }
 
   /** Completes when the catalog or a node says that this gateway's machine was removed. */
@@ -377,6 +383,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
         rotation.replied();
         if (isPublished) {
           age.timeOf(message.getConfirmation(), requestedAtNanos).ifPresent(age::confirm);
+          age.confirmRevision(message.getConfirmation().getRevision());
         }
         return;
       }

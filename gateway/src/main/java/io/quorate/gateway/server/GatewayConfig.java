@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param clusterName for display only; the catalog's cluster id is what is checked
  * @param listen where clients are served; port 0 picks one
  * @param metricsListen where metrics and health are served to the operators' network
- * @param maxCatalogAgeMs above which clients are rejected; 0: no limit
+ * @param maxCatalogAgeMs above which clients are rejected
  * @param seeds storage nodes from which the catalog is first loaded; it lists the others
  * @param tls which ports and connections speak TLS
  * @param directAccess whether clients may fetch their routes and call storage nodes directly

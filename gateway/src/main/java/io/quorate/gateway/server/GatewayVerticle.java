@@ -83,7 +83,7 @@ final class GatewayVerticle extends VerticleBase {
     }
 
     LoadGauge load() {
-      return new LoadGauge(live, guard, modules.metrics(), health, watches.limit());
+      return new LoadGauge(live, guard, modules.metrics(), health, catalog, watches.limit());
     }
   }
 
@@ -137,6 +137,10 @@ final class GatewayVerticle extends VerticleBase {
             client,
             new RevertScans(dispatcher, shared.meters(), config.limits().requestTimeoutMs()),
             () -> Instant.ofEpochMilli(shared.clock().nowMs()));
+    parts
+        .client()
+        .revocations()
+        .servedBy(() -> catalog.lease().setServer(shared.settings().name()));
     Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
     AlignedTimer.setPeriodic(vertx, AUDIT_DELETIONS_MS, _ -> deletions.flush());

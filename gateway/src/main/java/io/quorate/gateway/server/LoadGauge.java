@@ -1,6 +1,7 @@
 package io.quorate.gateway.server;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.internal.v1.GatewayLoad;
 import io.quorate.runtime.guard.PortGuard;
 import io.quorate.runtime.settings.LiveConfig;
@@ -12,6 +13,7 @@ record LoadGauge(
     PortGuard guard,
     GatewayMetrics metrics,
     HealthProbes health,
+    CatalogWatcher catalog,
     int maxWatches) {
 
   GatewayLoad read() {
@@ -26,6 +28,7 @@ record LoadGauge(
         .setAdmitsUnknownMachines(config.get().upstream().machines().admitsUnknown())
         .setCertificateRefusal(health.certificateRefusal())
         .setSettingsRejection(config.rejection())
+        .setLease(catalog.lease())
         .build();
   }
 }

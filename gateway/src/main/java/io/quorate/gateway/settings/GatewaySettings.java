@@ -55,6 +55,11 @@ public final class GatewaySettings {
     return gatewayId;
   }
 
+  /** The host and the port by which operators know this gateway. */
+  public String name() {
+    return name;
+  }
+
   public Map<String, String> inForce() {
     return config.get().settings();
   }

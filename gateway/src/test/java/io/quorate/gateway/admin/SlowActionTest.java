@@ -38,7 +38,7 @@ final class SlowActionTest {
                 .setIdleTimeout(IDLE_TIMEOUT_MS)
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS),
             router ->
-                new ActionRoutes(router, access, null, () -> {})
+                new ActionRoutes(router, access, null, null, () -> {})
                     .serve(
                         ListBackups.class,
                         call -> vertx.timer(2 * IDLE_TIMEOUT_MS).map(List.<BackupInfo>of())));

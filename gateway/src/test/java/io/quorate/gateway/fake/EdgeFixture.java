@@ -17,6 +17,7 @@ import io.quorate.gateway.server.GatewayConfig;
 import io.quorate.gateway.server.GatewayModules;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.model.access.Principal;
+import io.quorate.model.catalog.CatalogAge;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
@@ -75,7 +76,10 @@ public final class EdgeFixture implements AutoCloseable {
   public static Gateway gateway(
       Vertx vertx, FakeCluster cluster, GatewayConfig.Limits limits, boolean directAccess) {
     return new Gateway(
-        vertx, LiveConfig.fixed(config(cluster, limits, directAccess, 0)), new Words(), List.of());
+        vertx,
+        LiveConfig.fixed(config(cluster, limits, directAccess, CatalogAge.DEFAULT_MAX_MS)),
+        new Words(),
+        List.of());
   }
 
   /** An owner's token that expires in a moment. */
@@ -102,12 +106,12 @@ public final class EdgeFixture implements AutoCloseable {
   }
 
   public static EdgeFixture start(GatewayConfig.Limits limits) {
-    return new EdgeFixture(3, 3, 8, limits, false, 0);
+    return new EdgeFixture(3, 3, 8, limits, false, CatalogAge.DEFAULT_MAX_MS);
   }
 
   /** One that tells clients where their data is. */
   public static EdgeFixture startWithDirectAccess() {
-    return new EdgeFixture(3, 3, 8, limits(2_000), true, 0);
+    return new EdgeFixture(3, 3, 8, limits(2_000), true, CatalogAge.DEFAULT_MAX_MS);
   }
 
   public static EdgeFixture startWithMaxCatalogAge(long ms) {

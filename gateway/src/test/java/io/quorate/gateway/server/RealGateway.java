@@ -5,6 +5,7 @@ import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.upstream.UpstreamOptions;
+import io.quorate.model.catalog.CatalogAge;
 import io.quorate.proto.config.HostPort;
 import io.quorate.runtime.discovery.FixedAddress;
 import io.quorate.runtime.settings.LiveConfig;
@@ -25,7 +26,7 @@ public final class RealGateway {
    * @param secret of the cluster
    */
   public static Gateway of(Vertx vertx, String secret, List<HostPort> nodes) {
-    return of(vertx, secret, nodes, 0, Optional.empty());
+    return of(vertx, secret, nodes, CatalogAge.DEFAULT_MAX_MS, Optional.empty());
   }
 
   static Gateway of(

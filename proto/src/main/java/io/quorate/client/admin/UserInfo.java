@@ -28,64 +28,17 @@ public record UserInfo(
     @Schema("Why the block that was just set may miss the intended person")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable String warning,
+    @Schema(
+            value =
+                "A deleted user had this name, so client certificates that are valid from an earlier time are rejected",
+            format = "date-time")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable String certificatesFrom,
     @Schema(Schema.RIGHTS_TAG) @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String etag)
     implements Tagged {
 
   public UserInfo {
     roles = Lists.copyOrEmpty(roles);
-  }
-
-  /** Creates a user without an entity tag. */
-  public UserInfo(
-      String username,
-      String tenant,
-      List<String> roles,
-      boolean disabled,
-      boolean serviceAccount,
-      @Nullable String createdAt,
-      @Nullable String passwordSetAt,
-      @Nullable String oneTimePasswordUntil,
-      @Nullable String oneTimePassword,
-      @Nullable String displayName,
-      @Nullable String warning) {
-    this(
-        username,
-        tenant,
-        roles,
-        disabled,
-        serviceAccount,
-        createdAt,
-        passwordSetAt,
-        oneTimePasswordUntil,
-        oneTimePassword,
-        displayName,
-        warning,
-        null);
-  }
-
-  /** Creates a user without a display name and without a warning. */
-  public UserInfo(
-      String username,
-      String tenant,
-      List<String> roles,
-      boolean disabled,
-      boolean serviceAccount,
-      @Nullable String createdAt,
-      @Nullable String passwordSetAt,
-      @Nullable String oneTimePasswordUntil,
-      @Nullable String oneTimePassword) {
-    this(
-        username,
-        tenant,
-        roles,
-        disabled,
-        serviceAccount,
-        createdAt,
-        passwordSetAt,
-        oneTimePasswordUntil,
-        oneTimePassword,
-        null,
-        null);
   }
 
   /** Secrets stay out of logs. */

@@ -17,6 +17,7 @@ import io.quorate.client.admin.MemberRequests;
 import io.quorate.client.admin.MoveRequests;
 import io.quorate.client.admin.RequiredPermission;
 import io.quorate.client.admin.RevertRequests;
+import io.quorate.client.admin.RevocationRequests;
 import io.quorate.client.admin.RoleRequests;
 import io.quorate.client.admin.SharedCaRequests;
 import io.quorate.client.admin.SigningKeyRequests;
@@ -114,6 +115,7 @@ public record AdminAction<R>(
             MemberRequests.class,
             MoveRequests.class,
             RevertRequests.class,
+            RevocationRequests.class,
             RoleRequests.class,
             SharedCaRequests.class,
             SigningKeyRequests.class,

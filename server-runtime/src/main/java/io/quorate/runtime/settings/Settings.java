@@ -1,5 +1,6 @@
 package io.quorate.runtime.settings;
 
+import io.quorate.model.catalog.CatalogAge;
 import io.quorate.model.secret.MasterKeySource;
 import io.quorate.model.secret.SealedException;
 import io.quorate.proto.config.ConfigException;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Settings {
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
-  private static final long MIN_CATALOG_AGE_MS = 5_000;
+
   private static final int MIN_SECRET_CHARACTERS = 16;
 
   /** The settings common to all processes of a cluster. */
@@ -53,9 +54,13 @@ public final class Settings {
           Setting.secret(
               "cluster.master_key_command",
               "Shell command that prints the master keys at start, instead of a file"),
-          Setting.number("cluster.max_catalog_age_ms", 0, 0, 86_400_000)
+          Setting.number(
+                  "cluster.max_catalog_age_ms",
+                  CatalogAge.DEFAULT_MAX_MS,
+                  CatalogAge.PROMISED_MS,
+                  86_400_000)
               .means(
-                  "A process rejects clients if no quorum of `meta` has confirmed its catalog for this long, which must be at least 5 seconds; 0: it continues to serve"),
+                  "A process rejects clients if no quorum of `meta` has confirmed its catalog for this long. Behind a partition, revoked credentials work for this long"),
           Setting.text(
               "discovery.dns_servers[]",
               "DNS servers for discovery, each as `IP` or `IP:PORT`; default: those of the system"),
@@ -255,14 +260,9 @@ public final class Settings {
     return secret("cluster.secret_file", MIN_SECRET_CHARACTERS);
   }
 
-  /** The age of the catalog above which clients are rejected; 0 if there is no limit. */
+  /** The age of the catalog above which clients are rejected. */
   public long maxCatalogAgeMs() {
-    long ms = number("cluster.max_catalog_age_ms");
-    if (ms > 0 && ms < MIN_CATALOG_AGE_MS) {
-      throw new ConfigException(
-          "cluster.max_catalog_age_ms must be 0 or at least 5s, since an election would otherwise stop all requests");
-    }
-    return ms;
+    return number("cluster.max_catalog_age_ms");
   }
 
   /** Encryption keys from a file, which is reloaded when it changes. */

@@ -9,6 +9,7 @@ import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.Impairments;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
+import io.quorate.storage.cluster.health.ReportedLeases;
 import io.quorate.storage.control.controller.NodeBackups;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.WorkShares;
@@ -43,6 +44,7 @@ final class StatusWiring {
   final StatusService service;
   final TenantSampler tenants = new TenantSampler();
   final GatewayRegistry gateways = new GatewayRegistry(MonotonicClock::nowMs);
+  final ReportedLeases leases = new ReportedLeases(MonotonicClock::nowMs);
   final MetricsService history;
 
   StatusWiring(
@@ -148,6 +150,7 @@ final class StatusWiring {
             controller.jobs,
             eraser,
             gateways,
+            leases,
             network.links,
             network.longPolls,
             local.raft.transport()::connectedNodes,
@@ -157,6 +160,7 @@ final class StatusWiring {
   void gatewayReported(ShareRequest report) {
     tenants.reported(report);
     gateways.reported(report);
+    leases.gatewayReported(report);
   }
 
   private static Impairments watchImpairments(ProcessWiring process, ReplicaWiring local) {

@@ -196,7 +196,12 @@ public final class StorageNode {
         new DataService(replicas, process.memory, process.registry),
         controller.catalog,
         new UsageService(
-            feed, replicas, controller.usage, controller.states, this::refusalAsDuplicate),
+            feed,
+            replicas,
+            controller.usage,
+            controller.states,
+            status.leases,
+            this::refusalAsDuplicate),
         new RatesService(
             feed, replicas, new RateShares(System::nanoTime), status::gatewayReported, gateways),
         new SettingsService(process.live, feed, replicas, gateways),

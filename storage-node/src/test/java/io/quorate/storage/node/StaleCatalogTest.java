@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.RAFT)
 class StaleCatalogTest {
   @Test
-  void aNodeWithALimitRejectsClientsUntilMetaIsBack(@TempDir Path directory) {
+  void aNodeWithAnExpiredCatalogRejectsClientsUntilMetaIsBack(@TempDir Path directory) {
     try (TestCluster cluster =
         new TestCluster(directory, "dev", 3, 1)
             .patient()
@@ -72,7 +72,7 @@ class StaleCatalogTest {
   }
 
   @Test
-  void withoutALimitOnlyDeletionsOfBackupsNeedMeta(@TempDir Path directory) {
+  void withinTheLeaseOnlyDeletionsOfBackupsNeedMeta(@TempDir Path directory) {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1).patient()) {
       ClusterOperator operator = new ClusterOperator(cluster);
       cluster.startAndAwaitReady();

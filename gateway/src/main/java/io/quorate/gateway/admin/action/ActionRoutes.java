@@ -7,6 +7,7 @@ import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.catalog.RevocationProgress;
 import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.BoundedBody;
 import io.quorate.gateway.http.Exchange;
@@ -51,7 +52,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param onChange called after each action that is neither a read nor a dry run
  */
-public record ActionRoutes(Router router, Access access, AuditTrail trail, Runnable onChange) {
+public record ActionRoutes(
+    Router router,
+    Access access,
+    AuditTrail trail,
+    RevocationProgress revocations,
+    Runnable onChange) {
   private static final Logger log = LoggerFactory.getLogger(ActionRoutes.class);
 
   /** Parameters that a verb can follow, after a colon. */
@@ -128,6 +134,12 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
                   () -> handler.apply(call, context));
       if (!isRead && !request.dryRun()) {
         done = done.onComplete(ended -> onChange.run());
+        if (RevocationHeader.isOf(action)) {
+          done =
+              done.compose(response ->
+                  RevocationHeader.add(context.response(), revocations, caller.isStaff())
+                      .map(response));
+        }
       }
       done.onComplete(
           response -> respond.accept(context, response), failure -> fail(context, failure));

@@ -69,7 +69,9 @@ public record RevertRoutes(
 
   @Override
   public void mount(Router router) {
-    ActionRoutes routes = new ActionRoutes(router, access, new AuditTrail(vertx, client), () -> {});
+    ActionRoutes routes =
+        new ActionRoutes(
+            router, access, new AuditTrail(vertx, client), client.revocations(), () -> {});
     KeyedRateLimiter starts = new KeyedRateLimiter(START_BURST, START_INTERVAL_MS);
     routes.serve(PreviewRevert.class, this::preview);
     routes.serve(StartRevert.class, call -> start(call, starts));

@@ -193,9 +193,7 @@ public final class Callers {
       if (!certificates.isValid(holder)) {
         throw ErrorCode.UNAUTHENTICATED.error("the client certificate is no longer valid");
       }
-      return user.principal()
-          .orElseThrow(
-              () -> ErrorCode.PERMISSION_DENIED.error("the certificate's user does not exist"));
+      return user.current(holder.validFromMs());
     }
   }
 

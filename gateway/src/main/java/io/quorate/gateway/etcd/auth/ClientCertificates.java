@@ -57,6 +57,7 @@ final class ClientCertificates {
    * Whom a certificate was issued to.
    *
    * @param ca the authority, as the catalog stores it
+   * @param validFromMs when the certificate's validity begins
    * @param validUntilMs when the certificate or its authority expires
    * @param binding null unless the authority is shared
    */
@@ -64,6 +65,7 @@ final class ClientCertificates {
       int tenantId,
       String username,
       ByteString ca,
+      long validFromMs,
       long validUntilMs,
       @Nullable CaBinding binding) {}
 
@@ -158,11 +160,13 @@ final class ClientCertificates {
       throws GeneralSecurityException {
     ClientCa ca = authority.ca();
     ca.verify(certificate, clock.instant());
+    long validFromMs = certificate.getNotBefore().toInstant().toEpochMilli();
     long validUntilMs = Math.min(endMs(certificate), endMs(ca.certificate()));
     String name = ClientCa.commonName(certificate);
     SharedCaRecord shared = authority.shared();
     if (shared == null) {
-      return new Holder(authority.tenantId(), name, authority.der(), validUntilMs, null);
+      return new Holder(
+          authority.tenantId(), name, authority.der(), validFromMs, validUntilMs, null);
     }
     CaBinding binding = SharedCas.binding(shared, name);
     int tenantId =
@@ -172,7 +176,7 @@ final class ClientCertificates {
                 new CertificateException(
                     "its common name is bound to no tenant; an operator binds it with: quorate etcd shared-ca bind %s %s --tenant TENANT"
                         .formatted(shared.getName(), name)));
-    return new Holder(tenantId, name, authority.der(), validUntilMs, binding);
+    return new Holder(tenantId, name, authority.der(), validFromMs, validUntilMs, binding);
   }
 
   private static long endMs(X509Certificate certificate) {

@@ -7,10 +7,12 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
+import io.quorate.model.access.ExternalAccess;
 import io.quorate.model.access.Principal;
 import io.quorate.model.access.TokenVerifier;
+import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
-import java.util.List;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -19,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The roles of users who have no token to carry them. They are read again every few seconds while
- * they are in use. If the catalog is unavailable the last ones apply, so that a client with a
- * certificate does not depend on it. One per event loop.
+ * they are in use, and at once when the revocation list names the user. If the catalog is
+ * unavailable, a copy that is in use and not revoked stays valid. One per event loop.
  */
 final class UserCache {
   private static final Logger log = LoggerFactory.getLogger(UserCache.class);
@@ -31,6 +33,9 @@ final class UserCache {
   private static final long STALE_MS = 5_000;
 
   private static final long STALE_WAIT_MS = 1_000;
+
+  /** A copy that was not used for this long may have missed a revocation that has expired. */
+  private static final long UNCHECKED_MS = 600_000;
 
   private final CatalogClient catalog;
   private final TenantIndex tenants;
@@ -52,23 +57,33 @@ final class UserCache {
     return users.get(new Name(tenantId, username), User::new);
   }
 
-  /** The roles of one user. They are absent if it does not exist or is disabled. */
-  final class User extends CachedCredential<Optional<List<String>>> {
+  /** The record of one user. It is absent if it does not exist or is disabled. */
+  final class User extends CachedCredential<Optional<UserRecord>> {
     private final Name name;
     private Future<?> usable = Future.succeededFuture();
+    private final String revocationId;
     private boolean isKnown;
+    private long checkedAtMs;
+
+    /** The cluster's access generation before the last successful read. */
+    private int generation;
 
     private User(Name name) {
       super(Optional.empty(), 0, AgeFrom.END, nowMs, tenants::view);
       this.name = name;
+      this.revocationId = ExternalAccess.userId(name.tenantId(), name.username());
     }
 
-    /** Completes when {@link #principal} is recent enough; fails if the user was never read. */
+    /**
+     * Completes when {@link #principal} is recent enough; fails if an outdated copy can't be read.
+     */
     Future<?> refresh() {
       long ageMs = ageMs();
-      if (!isKnown) {
-        usable = read(this::fetch);
-      } else if (ageMs >= REFRESH_MS && !isReading()) {
+      if (isOutdated()) {
+        return read(this::fetch);
+      }
+      checkedAtMs = nowMs.getAsLong();
+      if (ageMs >= REFRESH_MS && !isReading()) {
         Future<?> reading = read(this::fetch);
         if (ageMs >= STALE_MS) {
           usable = reading.timeout(STALE_WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty();
@@ -77,7 +92,33 @@ final class UserCache {
       return usable;
     }
 
+    private boolean isOutdated() {
+      return !isKnown
+          || nowMs.getAsLong() - checkedAtMs >= UNCHECKED_MS
+          || verifier.isRevoked(revocationId, generation);
+    }
+
+    /**
+     * The holder of a certificate whose validity begins at this time. An open stream keeps its last
+     * roles during the one read that follows a revocation.
+     */
+    Principal current(long validFromMs) {
+      if (hasFailed() && isOutdated()) {
+        throw ErrorCode.UNAVAILABLE.error("the user can't be read from the catalog; retry later");
+      }
+      long acceptedFromMs = value().map(UserRecord::getCertificatesFromMs).orElse(0L);
+      if (validFromMs < acceptedFromMs) {
+        throw ErrorCode.UNAUTHENTICATED.error(
+            "the client certificate may be that of a deleted user of this name; issue one whose validity begins at %s or later, as quorate etcd client does"
+                .formatted(Instant.ofEpochMilli(acceptedFromMs)));
+      }
+      return principal()
+          .orElseThrow(
+              () -> ErrorCode.PERMISSION_DENIED.error("the certificate's user does not exist"));
+    }
+
     private Future<?> fetch() {
+      int before = tenants.view().getCluster().getAccessGeneration();
       String tenant = tenants.find(name.tenantId()).map(TenantRecord::getName).orElse("");
       return catalog
           .user(tenant, name.username())
@@ -85,10 +126,10 @@ final class UserCache {
               failure -> log.debug("user not read, keeping its roles tenant={}", tenant, failure))
           .map(found -> {
             isKnown = true;
+            generation = before;
+            checkedAtMs = nowMs.getAsLong();
             update(
-                found
-                    .filter(user -> user.getTenantId() == name.tenantId() && !user.getDisabled())
-                    .map(UserRecord::getRolesList));
+                found.filter(user -> user.getTenantId() == name.tenantId() && !user.getDisabled()));
             return found;
           });
     }
@@ -97,6 +138,7 @@ final class UserCache {
     protected Optional<Principal> principalIn(CatalogView view) {
       Optional<String> tenant = tenants.find(name.tenantId()).map(TenantRecord::getName);
       return value()
+          .map(UserRecord::getRolesList)
           .flatMap(roles ->
               tenant.map(
                   named -> verifier.principal(name.tenantId(), named, name.username(), roles)));

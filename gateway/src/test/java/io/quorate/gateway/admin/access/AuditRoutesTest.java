@@ -94,7 +94,9 @@ final class AuditRoutesTest {
     RouteModule routes =
         router ->
             audit.mount(
-                router, new ActionRoutes(router, access, new AuditTrail(VERTX, client), () -> {}));
+                router,
+                new ActionRoutes(
+                    router, access, new AuditTrail(VERTX, client), client.revocations(), () -> {}));
     server = RoutedServer.start(VERTX, routes);
     fill(CLUSTER, LINES, 0);
     fill(2, 5, 2);

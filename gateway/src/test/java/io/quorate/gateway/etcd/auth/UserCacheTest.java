@@ -1,6 +1,7 @@
 package io.quorate.gateway.etcd.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.gateway.auth.TestKeys;
 import io.quorate.gateway.catalog.CatalogClient;
@@ -10,6 +11,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
+import io.quorate.model.access.ExternalAccess;
 import io.quorate.model.access.TokenVerifier;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
@@ -34,7 +36,17 @@ final class UserCacheTest {
   private long nowMs;
   private int reads;
 
-  private final CatalogSource catalogs = new TestKeys.Catalogs(VIEW);
+  private CatalogView view = VIEW;
+  private final CatalogSource catalogs =
+      new CatalogSource() {
+        @Override
+        public CatalogView current() {
+          return view;
+        }
+
+        @Override
+        public void suspectStale() {}
+      };
   private final UserCache.User user =
       new UserCache(
               new CatalogClient(new Leader(), catalogs, 0),
@@ -85,8 +97,53 @@ final class UserCacheTest {
     assertThat(roles()).isEqualTo("reader");
 
     stored = OUTAGE;
-    nowMs = 86_400_000;
+    for (; nowMs < 3_600_000; nowMs += 60_000) {
+      assertThat(roles()).isEqualTo("reader");
+    }
+  }
+
+  @Test
+  void anUnusedCopyMayHaveMissedARevocation() {
+    assertThat(roles()).isEqualTo("writer");
+    stored = OUTAGE;
+    nowMs = 600_000;
+    assertThat(user.refresh().failed()).isTrue();
+  }
+
+  @Test
+  void aRevocationAppliesAtOnceAndCostsOneRead() {
+    assertThat(roles()).isEqualTo("writer");
+    stored = Future.succeededFuture(record("reader").build());
+    revoke();
     assertThat(roles()).isEqualTo("reader");
+    assertThat(roles()).isEqualTo("reader");
+    assertThat(reads).isEqualTo(2);
+  }
+
+  @Test
+  void aRevokedUserWhoCannotBeReadGetsNoService() {
+    assertThat(roles()).isEqualTo("writer");
+    stored = OUTAGE;
+    revoke();
+    assertThat(user.refresh().failed()).isTrue();
+    assertThatThrownBy(() -> user.current(0)).hasMessageContaining("can't be read");
+  }
+
+  @Test
+  void aCertificateFromBeforeTheDeletionOfItsNameIsRejected() {
+    stored = Future.succeededFuture(record("writer").setCertificatesFromMs(5_000).build());
+    assertThat(roles()).isEqualTo("writer");
+    assertThatThrownBy(() -> user.current(4_000)).hasMessageContaining("deleted user");
+    assertThat(user.current(5_000).subject()).isEqualTo("ada");
+  }
+
+  private void revoke() {
+    CatalogView.Builder next = view.toBuilder();
+    next.getClusterBuilder().setAccessGeneration(1);
+    next.addRevocationsBuilder()
+        .setSessionId(ExternalAccess.userId(7, "ada"))
+        .setBelowGeneration(1);
+    view = next.build();
   }
 
   @Test

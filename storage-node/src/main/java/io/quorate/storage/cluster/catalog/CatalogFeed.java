@@ -60,15 +60,16 @@ public final class CatalogFeed {
   }
 
   /**
-   * Records that a published view had all changes at this time, unless it is from another history
-   * than the current one.
+   * Records that a published view had all changes at this time and up to this revision, unless it
+   * is from another history than the current one.
    */
-  public synchronized void confirm(CatalogView view, long atNanos) {
+  public synchronized void confirm(CatalogView view, long atNanos, long revision) {
     CatalogView known = current;
     if (known != null
         && known.getCluster().getClusterId().equals(view.getCluster().getClusterId())
         && known.getCluster().getRecoveredAtMs() == view.getCluster().getRecoveredAtMs()
         && age.confirm(atNanos)) {
+      age.confirmRevision(revision);
       ageListeners.forEach(Runnable::run);
     }
   }

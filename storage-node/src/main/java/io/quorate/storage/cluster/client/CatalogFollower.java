@@ -185,7 +185,8 @@ public final class CatalogFollower {
         if (view != null) {
           feed.age()
               .timeOf(message.getConfirmation(), requestedAtNanos)
-              .ifPresent(atNanos -> feed.confirm(view, atNanos));
+              .ifPresent(
+                  atNanos -> feed.confirm(view, atNanos, message.getConfirmation().getRevision()));
         }
         return;
       }

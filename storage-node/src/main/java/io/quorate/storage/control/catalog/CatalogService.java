@@ -152,7 +152,8 @@ public final class CatalogService implements Service {
 
   private CompletionStage<ListCatalogResponse> list(ListCatalogRequest request) {
     return atLeader(
-        leaders(), meta -> meta.readOwn(keys -> page(new StoredCatalog(keys), request)));
+        leaders(),
+        meta -> meta.readOwn(keys -> page(new StoredCatalog(keys, feed.local()), request)));
   }
 
   private static ListCatalogResponse page(StoredCatalog catalog, ListCatalogRequest request) {
@@ -160,6 +161,9 @@ public final class CatalogService implements Service {
     List<CatalogRecord> records = catalog.list(request.getPrefix(), request.getAfter(), limit + 1);
     ListCatalogResponse.Builder page =
         ListCatalogResponse.newBuilder().setMore(records.size() > limit);
+    if (request.getViewRevision()) {
+      page.setViewRevision(catalog.directory().orElseThrow().view().getRevision());
+    }
     for (CatalogRecord record : records.subList(0, Math.min(limit, records.size()))) {
       page.addRowsBuilder()
           .setName(record.key())

@@ -53,7 +53,8 @@ final class LocalCatalog {
       caughtUp = meta.replica().status().isCaughtUp();
     }
     if (caughtUp) {
-      TenantDirectory tenants = read(meta).tenants();
+      CatalogContent content = read(meta);
+      TenantDirectory tenants = content.tenants();
       CatalogView view = tenants.view();
       if (view.getRevision() != publishedRevision) {
         publishedRevision = view.getRevision();
@@ -63,7 +64,7 @@ final class LocalCatalog {
       replicaAge = age;
       confirmedAt.ifPresent(atNanos -> {
         age.confirm(atNanos);
-        feed.confirm(view, atNanos);
+        feed.confirm(view, atNanos, content.checkedRevision());
       });
     }
   }

@@ -57,6 +57,7 @@ public record NodeReporter(
         .setBackupLocation(backups.store().location())
         .addAllBackupKeyIds(backups.store().keyIds())
         .setCatalogEpoch(members.catalogEpoch())
+        .setMaxCatalogAgeMs(feed.age().lease(view).getRemainingMs())
         .putAllDamaged(replicas.toRepair())
         .addAllGroups(replicas.led().map(group -> state(group, view)).toList())
         .build();

@@ -10,6 +10,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.cluster.health.ReportedLeases;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.cluster.rpc.Service;
@@ -23,7 +24,7 @@ import java.util.function.Function;
 /**
  * {@code quorate.internal.v1.Usage}, at the leader of {@code meta}.
  *
- * @param states receives the node states in the reports
+ * @param states receives the node states in the reports, as does {@code leases}
  * @param duplicates says why a report is from a second process of its node, if it is
  */
 public record UsageService(
@@ -31,6 +32,7 @@ public record UsageService(
     Groups groups,
     ClusterUsage usage,
     NodeStates states,
+    ReportedLeases leases,
     Function<NodeState, Optional<String>> duplicates)
     implements Service {
 
@@ -47,6 +49,7 @@ public record UsageService(
     if (report.hasState()) {
       requireOnlyProcess(report.getState());
       states.report(term, report.getState(), nowMs);
+      leases.nodeReported(term, report.getState(), view);
     }
     UsageTotals totals = usage.report(term, report, view, nowMs);
     return totals.toBuilder()

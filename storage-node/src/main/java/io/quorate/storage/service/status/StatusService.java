@@ -13,16 +13,19 @@ import io.quorate.runtime.clock.ClusterClock;
 import io.quorate.runtime.link.LinkMonitor;
 import io.quorate.runtime.settings.LiveConfig;
 import io.quorate.storage.background.erase.Eraser;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.DiskSpace;
 import io.quorate.storage.cluster.health.Impairments;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
+import io.quorate.storage.cluster.health.ReportedLeases;
 import io.quorate.storage.cluster.health.StatusLongPolls;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.control.controller.NodeBackups;
 import io.quorate.storage.control.job.JobRunner;
 import io.quorate.storage.control.job.move.MoveDrivers;
+import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.replica.Replica;
 import io.quorate.storage.data.replica.ReplicaState;
 import io.quorate.storage.data.replica.Replicas;
@@ -38,6 +41,7 @@ import io.vertx.core.WorkerExecutor;
 import io.vertx.grpc.server.GrpcServer;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -63,6 +67,7 @@ public record StatusService(
     JobRunner jobs,
     Eraser eraser,
     GatewayRegistry gateways,
+    ReportedLeases leases,
     LinkMonitor links,
     StatusLongPolls longPolls,
     Supplier<List<String>> connectedNodes,
@@ -78,11 +83,23 @@ public record StatusService(
     if (request.getTimeOnly()) {
       return longPolls.clock(request, live.get().node().id());
     }
+    if (request.getLeasesOnly()) {
+      return CompletableFuture.completedStage(catalogLeases());
+    }
     // A poll of erasures sets both flags, so that older nodes send little.
     if (request.getDiskOnly() && !request.getErasuresOnly()) {
       return longPolls.disk(request, this::disk);
     }
     return workers.executeBlocking(() -> status(request), false).toCompletionStage();
+  }
+
+  private NodeStatus catalogLeases() {
+    CatalogFeed feed = findings.feed();
+    return NodeStatus.newBuilder()
+        .addCatalogLeases(feed.age().lease(feed.require()).setServer(live.get().node().id()))
+        .addAllCatalogLeases(
+            leases.list(replicas.led(CatalogKeys.GROUP).map(Group::leaderTerm).orElse(0L)))
+        .build();
   }
 
   private NodeStatus disk() {

@@ -73,6 +73,7 @@ final class KvServiceTimeTest extends SingleNodeTest {
   private String serve() throws Exception {
     CatalogFeed feed = new CatalogFeed();
     feed.publish(catalog);
+    feed.confirm(catalog, System.nanoTime(), catalog.getRevision());
     GrpcServer grpc = GrpcServer.server(vertx);
     new KvService(
             feed,

@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
  */
 public final class RestoredCatalog {
   private static final List<String> OF_TENANTS =
-      List.of(CatalogKeys.API_KEYS, CatalogKeys.ROLES, CatalogKeys.USERS);
+      List.of(
+          CatalogKeys.API_KEYS, CatalogKeys.ROLES, CatalogKeys.USERS, CatalogKeys.DELETED_USERS);
 
   private final BackupContents backup;
   private final ArchivedCatalog changes;

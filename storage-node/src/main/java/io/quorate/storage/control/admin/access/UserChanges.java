@@ -58,6 +58,7 @@ public final class UserChanges {
             .setTenantId(identity.tenantId())
             .setUsername(username)
             .addAllRoles(request.getRolesList())
+            .setCertificatesFromMs(UserCertificates.acceptedFromMs(identity, username))
             .setCreatedAtMs(nowMs);
     if (!request.getPasswordHash().isEmpty()) {
       password(user, request.getPasswordHash(), request.getOneTime(), nowMs);
@@ -117,6 +118,9 @@ public final class UserChanges {
       Sessions.voidTokens(identity, next);
     }
     ApiKeys.voidTokens(identity, next.getUsername());
+    if (next.getDisabled() || !next.getRolesList().containsAll(present.getRolesList())) {
+      UserCertificates.revoke(identity, next.getUsername());
+    }
     return next;
   }
 
@@ -219,8 +223,9 @@ public final class UserChanges {
     return present;
   }
 
-  /** Deletes a user with its sessions and API keys. */
+  /** Deletes a user with its sessions, API keys and certificates. */
   static void remove(Identity identity, String username) {
+    identity.findUser(username).ifPresent(user -> UserCertificates.deleted(identity, user));
     Sessions.endAll(identity, username);
     ApiKeys.deleteAll(identity, username);
     identity.catalog().delete(CatalogKeys.user(identity.tenantId(), username));
