@@ -99,7 +99,7 @@ jobs:
         run: |
           awk '/^```/ { inside = /sh$/; next } inside' README.md >"$RUNNER_TEMP/readme.sh"
           bash -ex "$RUNNER_TEMP/readme.sh" 2>&1 | tee "$RUNNER_TEMP/readme.log"
-          grep -qx hello "$RUNNER_TEMP/readme.log"
+          grep -qx 'I have the lock' "$RUNNER_TEMP/readme.log"
           # The JVM warns of what a later release will block.
           if grep -r --include '*.log' '^WARNING: ' "$RUNNER_TEMP/readme.log" data; then exit 1; fi
       - name: Test the libraries
