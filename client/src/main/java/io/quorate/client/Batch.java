@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 /**
  * Independent operations that are sent in one request. Each succeeds or fails separately.
  *
- * <p>An invalid operation, such as one with an overlong key, is an exception. A gateway rejects the
- * whole batch and writes nothing. With direct access, the other operations can be applied.
+ * <p>An invalid operation, such as one with an overlong key, is an exception. It fails the whole
+ * batch, and nothing is written.
  *
  * <p>Operations are encoded as they are added, so a subset can be retried without encoding it
  * again. Sending does not modify the batch. Not thread-safe.

@@ -1,6 +1,5 @@
 package io.quorate.model.kv;
 
-import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
@@ -25,7 +24,6 @@ import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import java.util.List;
-import java.util.Optional;
 
 /** Converts key operations and their results from and to the messages of kv.proto. */
 public final class KeyMessages {
@@ -38,20 +36,6 @@ public final class KeyMessages {
           "a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations");
     }
     return request.getOperationsList();
-  }
-
-  /** Validates and returns only the key of a batch's operation, if that is a write. */
-  public static Optional<byte[]> writtenKey(BatchOperation message) {
-    ByteString key =
-        switch (message.getOperationCase()) {
-          case PUT -> message.getPut().getKey();
-          case DELETE -> message.getDelete().getKey();
-          case INCREMENT -> message.getIncrement().getKey();
-          case APPEND -> message.getAppend().getKey();
-          case EXPIRE -> message.getExpire().getKey();
-          case GET, OPERATION_NOT_SET -> null;
-        };
-    return Optional.ofNullable(key).map(written -> Keys.check(written.toByteArray()));
   }
 
   /** Validates an operation of a batch. A get's revision and staleness are left to the caller. */

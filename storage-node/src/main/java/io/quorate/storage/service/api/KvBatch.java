@@ -1,6 +1,5 @@
 package io.quorate.storage.service.api;
 
-import io.quorate.model.access.Authorizer;
 import io.quorate.model.kv.KeyMessages;
 import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.error.ErrorCode;
@@ -29,8 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * writes go into one log entry in their order, and its reads into one round. This node must lead
  * all groups, since a partly redirected batch is of no use to the caller.
  *
- * <p>An invalid operation fails only itself, while a gateway rejects its whole batch. Programs may
- * rely on either, so both stay as they are.
+ * <p>An invalid or forbidden operation fails the whole batch, before anything is sent to a group.
  *
  * <p>Groups reply on their own threads; the last one sends the response.
  */
@@ -79,15 +77,9 @@ final class KvBatch {
   }
 
   private void run(List<BatchOperation> operations) {
-    for (int i = 0; i < operations.size(); i++) {
-      try {
-        assign(i, operations.get(i));
-      } catch (QuorateException e) {
-        if (e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAVAILABLE) {
-          throw e;
-        }
-        results[i] = e;
-      }
+    List<KeyOperation> valid = operations.stream().map(KeyMessages::operation).toList();
+    for (int i = 0; i < valid.size(); i++) {
+      assign(i, valid.get(i), operations.get(i));
     }
     new LocalGroups(session.leaders())
         .require(parts.keySet(), groupId -> part(groupId).needsLeader())
@@ -95,11 +87,7 @@ final class KvBatch {
     countDown();
   }
 
-  private void assign(int index, BatchOperation message) {
-    // A forbidden write fails the whole batch, even if it is also invalid.
-    KeyMessages.writtenKey(message)
-        .ifPresent(key -> Authorizer.requireWrite(session.caller(), key));
-    KeyOperation operation = KeyMessages.operation(message);
+  private void assign(int index, KeyOperation operation, BatchOperation message) {
     if (operation instanceof KeyOperation.Write write) {
       Operation routed = session.route(write);
       part(routed.shard())

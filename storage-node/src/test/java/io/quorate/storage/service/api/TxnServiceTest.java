@@ -220,32 +220,44 @@ class TxnServiceTest extends SingleNodeTest {
         BatchRequest.newBuilder()
             .setRequestId("batch")
             .addOperations(BatchOperation.newBuilder().setPut(put))
-            .addOperations(BatchOperation.newBuilder().setPut(put.toBuilder().setRequestId("own")))
             .build();
     for (int i = 0; i < 2; i++) {
       BatchResponse answer = cluster.call("n1", PublicMethods.KV_BATCH, batch, owner);
       assertThat(answer.getResults(0).getPut().getVersion()).isEqualTo(1);
-      assertThat(answer.getResults(1).getError().getCode()).isEqualTo("invalid_argument");
     }
+    BatchRequest.Builder withOwnId = BatchRequest.newBuilder();
+    withOwnId.addOperationsBuilder().setPut(put.toBuilder().setRequestId("own"));
+    assertThatThrownBy(() -> batch(withOwnId, owner))
+        .isInstanceOfSatisfying(
+            Refused.class, e -> assertThat(e.code()).isEqualTo("invalid_argument"));
   }
 
-  /** A gateway rejects the whole batch for each of the three gets. */
   @Test
-  void anInvalidOperationOfABatchFailsOnlyItself() {
+  void anInvalidOperationFailsTheWholeBatch() {
     PutRequest.Builder put = PutRequest.newBuilder().setKey(key("beside-invalid"));
+    BatchRequest.Builder batch = BatchRequest.newBuilder();
+    batch.addOperationsBuilder().setPut(put);
+    batch.addOperationsBuilder().getGetBuilder().setKey(key("k".repeat(Limits.MAX_KEY_BYTES + 1)));
+
+    assertThatThrownBy(() -> batch(batch, owner()))
+        .isInstanceOfSatisfying(Refused.class, e -> assertThat(e.code()).isEqualTo("key_too_long"));
+    assertThat(call(PublicMethods.KV_PUT, put.build()).getVersion()).isEqualTo(1);
+  }
+
+  @Test
+  void aGetOfABatchCanBeStaleOrOfAnEarlierRevision() {
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(key("earlier"));
     long revision = call(PublicMethods.KV_PUT, put.build()).getModRevision();
     BatchRequest.Builder batch = BatchRequest.newBuilder();
-    batch.addOperationsBuilder().getGetBuilder().setKey(key("k".repeat(Limits.MAX_KEY_BYTES + 1)));
     batch.addOperationsBuilder().getGetBuilder().setKey(put.getKey()).setStale(true);
     batch.addOperationsBuilder().getGetBuilder().setKey(put.getKey()).setRevision(revision);
     batch.addOperationsBuilder().setPut(put);
 
     BatchResponse response = batch(batch, owner());
 
-    assertThat(response.getResults(0).getError().getCode()).isEqualTo("key_too_long");
-    assertThat(response.getResults(1).hasGet()).isTrue();
-    assertThat(response.getResults(2).getGet().getKv().getVersion()).isEqualTo(1);
-    assertThat(response.getResults(3).getPut().getVersion()).isEqualTo(2);
+    assertThat(response.getResults(0).hasGet()).isTrue();
+    assertThat(response.getResults(1).getGet().getKv().getVersion()).isEqualTo(1);
+    assertThat(response.getResults(2).getPut().getVersion()).isEqualTo(2);
   }
 
   @Test

@@ -187,14 +187,12 @@ final class KvContractIT {
   }
 
   @Test
-  void anInvalidOperationFailsAWholeBatchOnlyAtAGateway() throws IOException {
+  void anInvalidOperationFailsAWholeBatch() throws IOException {
     String request = "operations{put{key:'@k'}} operations{put{key:'@other' ttl_ms:1}}";
 
     assertThat(codeOf(() -> batch(Server.GATEWAY, request))).isEqualTo("ttl_invalid");
-    assertThat(batch(Server.NODE, request))
-        .map(result -> result.getError().getCode())
-        .containsExactly("", "ttl_invalid");
-    assertThat(get(Server.GATEWAY, "key:'@k'").getVersion()).isEqualTo(1);
+    assertThat(codeOf(() -> batch(Server.NODE, request))).isEqualTo("ttl_invalid");
+    assertThat(put(Server.GATEWAY, "key:'@k'").getVersion()).isEqualTo(1);
   }
 
   @Test
