@@ -235,6 +235,7 @@ public final class AuthRoutes implements RouteModule {
   }
 
   private void whoami(RoutingContext context) {
+    RequestReader.requireNoInput(context);
     Principal caller = access.caller(context.request());
     String dataId = new DataLineage(catalogs.tenants(), caller.tenantId()).id();
     JsonObject identity = describe(caller).put("data_id", dataId);

@@ -45,6 +45,7 @@ final class SignOnRoutes {
   }
 
   private void listProviders(RoutingContext context) {
+    RequestReader.requireNoInput(context);
     JsonArray names = new JsonArray(providers.issuers().map(IssuerRecord::getName).toList());
     AuthRoutes.send(context, Future.succeededFuture(JsonObject.of("issuers", names)));
   }

@@ -6,7 +6,6 @@ import io.quorate.client.admin.Schema;
 import io.quorate.gateway.auth.SignIn.Credentials;
 import io.quorate.gateway.http.BoundedBody;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.gateway.http.IgnoredInput;
 import io.quorate.gateway.http.MediaTypes;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.problem.CorrelationId;
@@ -39,6 +38,10 @@ record TokenRequest(
   private static final String FORM = "application/x-www-form-urlencoded";
   private static final Pattern JSON_START = Pattern.compile("\\uFEFF?\\s*\\{");
 
+  /** The one unknown parameter that is not ignored, because its caller expects no change. */
+  private static final Pattern DRY_RUN =
+      Pattern.compile("(?i)(^|&)dry[-_]?run\\b(?!=(false|0)\\b)");
+
   /** The key of the grant type among the data of a routing context. */
   private static final String GRANT_TYPE = "grant_type";
 
@@ -61,7 +64,9 @@ record TokenRequest(
   /** OAuth requires that unknown and empty parameters are ignored. */
   private static TokenRequest ofForm(RoutingContext context) {
     String form = text(context);
-    IgnoredInput.checkOauth(context.request(), form);
+    if (DRY_RUN.matcher(context.request().query() + "&" + form).find()) {
+      throw QuorateException.invalidField("dry_run", "is not supported here; nothing was changed");
+    }
     List<String> known = Member.of(TokenRequest.class).stream().map(Member::name).toList();
     JsonObject json = new JsonObject();
     for (String parameter : form.strip().split("&", -1)) {

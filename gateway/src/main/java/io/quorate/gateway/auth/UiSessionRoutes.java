@@ -5,7 +5,6 @@ import io.quorate.gateway.auth.SessionTokens.Issued;
 import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.auth.SignIn.Credentials;
 import io.quorate.gateway.catalog.RequestOrigin;
-import io.quorate.gateway.http.IgnoredInput;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.model.access.Principal;
@@ -90,7 +89,7 @@ record UiSessionRoutes(
   }
 
   private void prolong(RoutingContext context) {
-    IgnoredInput.check(context);
+    RequestReader.requireNoInput(context);
     answer(context, signIn.byUiToken(cookie(context), RequestOrigin.of(context)));
   }
 
@@ -118,6 +117,7 @@ record UiSessionRoutes(
    * Reports whether the caller is signed in. Called on each page load, so neither case is an error.
    */
   private void show(RoutingContext context) {
+    RequestReader.requireNoInput(context);
     SessionCookie.requireUi(context.request());
     AuthRoutes.send(
         context,
@@ -138,7 +138,7 @@ record UiSessionRoutes(
    * too, unless the cluster is unreachable.
    */
   private void end(RoutingContext context) {
-    IgnoredInput.check(context);
+    RequestReader.requireNoInput(context);
     SessionCookie.requireUi(context.request());
     Optional<Principal> caller = caller(context);
     SessionCookie.clear(context.request());

@@ -2,6 +2,7 @@ package io.quorate.gateway.direct;
 
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.http.JsonResponse;
+import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.model.access.Principal;
@@ -28,6 +29,7 @@ public record RoutingRoute(Access access, CatalogSource catalogs, boolean isAllo
 
   private void handle(RoutingContext context) {
     Principal caller = access.require(context.request(), Permission.DATA_USE);
+    RequestReader.requireNoInput(context);
     JsonObject answer =
         isAllowed && caller.data().isSameForAllKeys()
             ? TenantRouting.of(catalogs.tenants(), caller.tenantId()).put("tls", isTls)

@@ -23,8 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * Reads a request's path, query and body into a record, validated against its {@link Schema}.
- * Unknown members are rejected, since a caller would wrongly rely on an ignored one. A query or a
- * body for which the record has no member is {@link IgnoredInput}. Pure.
+ * Unknown members are rejected, since a caller would wrongly rely on an ignored one. Pure.
  */
 public final class RequestReader {
   /** The key under which a routing context has a body that its route has read itself. */
@@ -38,13 +37,6 @@ public final class RequestReader {
    * @throws QuorateException INVALID_ARGUMENT
    */
   public static <Q> Q read(Class<Q> type, AdminAction<?> action, RoutingContext context) {
-    IgnoredInput ignored = new IgnoredInput(context.pathParams());
-    if (action.membersIn(Location.QUERY).isEmpty()) {
-      ignored.checkQuery(context.request());
-    }
-    if (action.membersIn(Location.BODY).isEmpty()) {
-      ignored.checkBody(context.request(), bytes(context));
-    }
     ObjectNode request =
         action.takesBytes()
             ? ApiJson.MAPPER.createObjectNode().put(AdminAction.CONTENT, context.<byte[]>get(BYTES))
@@ -69,7 +61,7 @@ public final class RequestReader {
    * @throws QuorateException INVALID_ARGUMENT
    */
   public static <Q> Q read(Class<Q> type, RoutingContext context) {
-    new IgnoredInput(context.pathParams()).checkQuery(context.request());
+    var _ = query(List.of(), context);
     return read(type, bytes(context));
   }
 
@@ -77,13 +69,24 @@ public final class RequestReader {
     return record(type, body(Member.of(type), body));
   }
 
-  static byte[] bytes(RoutingContext context) {
+  /** Rejects a query or a body, for a route that takes neither. */
+  public static void requireNoInput(RoutingContext context) {
+    var _ = query(List.of(), context);
+    requireNoBody(bytes(context));
+  }
+
+  /** Rejects any body but an empty object, which some clients send in place of none. */
+  public static void requireNoBody(byte[] body) {
+    var _ = body(List.of(), body);
+  }
+
+  private static byte[] bytes(RoutingContext context) {
     return context.body().isEmpty() ? new byte[0] : context.body().buffer().getBytes();
   }
 
   private static ObjectNode body(List<Member> members, byte[] bytes) {
     ObjectNode body = ApiJson.MAPPER.createObjectNode();
-    if (!members.isEmpty() && bytes.length > 0) {
+    if (bytes.length > 0) {
       body = object("the body", parse(bytes));
     }
     checkMembers("the body", members, body);
@@ -109,12 +112,8 @@ public final class RequestReader {
     }
   }
 
-  /** Reads the query parameters; empty if the route declares none. */
   private static ObjectNode query(List<Member> members, RoutingContext context) {
     ObjectNode values = ApiJson.MAPPER.createObjectNode();
-    if (members.isEmpty()) {
-      return values;
-    }
     RawQuery query =
         RawQuery.parse(
             context.request().uri(),
@@ -141,7 +140,12 @@ public final class RequestReader {
     List<String> known = members.stream().map(Member::name).toList();
     if (!json.properties().stream().allMatch(given -> known.contains(given.getKey()))) {
       throw invalid(
-          "%s has an unknown member; known are %s".formatted(what, String.join(", ", known)));
+          "%s has an unknown member; %s"
+              .formatted(
+                  what,
+                  known.isEmpty()
+                      ? "this route takes none"
+                      : "known are " + String.join(", ", known)));
     }
     for (Member member : members) {
       JsonNode value = json.path(member.name());

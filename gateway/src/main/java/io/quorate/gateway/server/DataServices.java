@@ -33,7 +33,7 @@ import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.BoundedBody;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.gateway.http.IgnoredInput;
+import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.kv.BatchRoute;
 import io.quorate.gateway.kv.CompactRoute;
 import io.quorate.gateway.kv.GrpcHistory;
@@ -68,7 +68,6 @@ import io.vertx.core.http.HttpConnection;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -189,7 +188,7 @@ final class DataServices {
         DataRoute.of("/readyz", OTHER).on(GET, probe));
   }
 
-  /** Runs a write that takes no body, after checking one that was sent as {@link IgnoredInput}. */
+  /** Runs a write that takes no body, unless the request has one. */
   private Consumer<Exchange> withoutBody(Consumer<Exchange> write) {
     return exchange -> {
       if (!Bodies.mayFollow(exchange.request())) {
@@ -201,7 +200,7 @@ final class DataServices {
           exchange,
           BoundedBody.MAX_BYTES,
           body -> {
-            new IgnoredInput(Map.of()).checkBody(exchange.request(), body);
+            RequestReader.requireNoBody(body);
             write.accept(exchange);
           });
     };

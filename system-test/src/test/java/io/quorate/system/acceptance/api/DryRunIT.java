@@ -128,24 +128,18 @@ final class DryRunIT {
       textBlock =
           """
           400 | ?dry_run          |
-          400 | ?DRY%5FRUN=1      |
-          400 | ?dry_run=false&dry_run=true |
+          400 | ?dry_run=false    |
+          400 | ?preveiw=true     |
+          400 | ?tenant=default   |
           400 |                   | dry_run=true
           400 |                   | {dry_run:true}
-          400 |                   | dry_run: true
           400 |                   | [{"dry_run":true}]
-          400 |                   | {"options":{"dryRun":true}}
-          400 |                   | --b Content-Disposition: form-data; name="dry_run" true --b--
-          200 |                   | dry_run=false&reason=after the dry run
-          400 | ?plan_id=1        |
-          400 |                   | {"prefix":"a"}
-          400 | ?tenant=other     |
-          200 | ?tenant=default   | {"tenant":"default","prefix":null}
-          200 | ?dry_run=false    | {"dry_run":false}
-          200 | ?_=1700000000     | {"reason":"after the dry run"}
-          200 |                   | 100%
+          400 |                   | {"preveiw":true}
+          400 |                   | 100%
+          200 |                   | {}
+          200 |                   |
           """)
-  void aRouteWithoutParametersRejectsOnlyWhatItCannotHonour(int status, String query, String body)
+  void aRouteWithoutParametersRejectsEveryName(int status, String query, String body)
       throws Exception {
     HttpRequest request =
         request("/admin/v1/tenants/default:read" + Objects.toString(query, ""))
