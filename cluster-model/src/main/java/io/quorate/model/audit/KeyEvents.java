@@ -9,6 +9,7 @@ import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.proto.key.KeyPrefix;
 import io.vertx.core.net.SocketAddress;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the audit events of actions on a tenant's keys. Pure. */
@@ -16,7 +17,14 @@ public final class KeyEvents {
   /** Keeps lines small; a longer key is cut, and ends with an ellipsis. */
   private static final int MAX_SHOWN_BYTES = 200;
 
+  private static final Pattern TARGET = Pattern.compile("(key|prefix|pattern|range)/[ -~…]*");
+
   private KeyEvents() {}
+
+  /** Whether a target names keys, which are percent-encoded already. */
+  public static boolean isTarget(String target) {
+    return TARGET.matcher(target).matches();
+  }
 
   /** An event in the log of the actor's tenant, without a result. */
   public static AuditEvent.Builder of(Actor actor, String action, String target) {

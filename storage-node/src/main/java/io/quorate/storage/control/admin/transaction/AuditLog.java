@@ -7,7 +7,9 @@ import io.quorate.internal.v1.AuditShare;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.access.Principal;
 import io.quorate.model.audit.AuditLine;
+import io.quorate.model.audit.KeyEvents;
 import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.runtime.clock.ClusterTime;
 import java.util.List;
 import java.util.Optional;
@@ -53,9 +55,14 @@ public final class AuditLog {
   }
 
   /** Appends a record, assigning its sequence number and its link in the hash chain. */
-  public static void append(CatalogTransaction catalog, AuditRecord.Builder entry) {
-    if (entry.getAction().equals(NO_LINE)) {
+  public static void append(CatalogTransaction catalog, AuditRecord.Builder record) {
+    if (record.getAction().equals(NO_LINE)) {
       return;
+    }
+    AuditRecord.Builder entry = record.clone();
+    if (!KeyEvents.isTarget(entry.getTarget())) {
+      // The target of a rejected request is any text that its caller chose.
+      entry.setTarget(PercentEncoder.visible(entry.getTargetBytes().toByteArray()));
     }
     AuditSettings settings = AuditRetention.present(catalog);
     String by = entry.getActor().getTenant();

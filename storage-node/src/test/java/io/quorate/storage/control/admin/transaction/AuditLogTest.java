@@ -79,6 +79,20 @@ class AuditLogTest {
     }
   }
 
+  @Test
+  void aTargetIsPercentEncodedOnce() throws Exception {
+    record(STAFF, "a", "api-key/x\033\n 9%é");
+    record(STAFF, "a", "range/a%0A b…");
+    record(STAFF, "a", "key/a\n");
+
+    for (int tenantId : List.of(A, CLUSTER)) {
+      assertThat(log(tenantId))
+          .map(AuditRecord::getTarget)
+          .containsExactly("api-key/x%1B%0A%209%25%C3%A9", "range/a%0A b…", "key/a%0A");
+      assertWhole(tenantId);
+    }
+  }
+
   private AuditHead head(int tenantId) throws Exception {
     return AuditHead.parseFrom(catalog.get(CatalogKeys.auditHead(tenantId)).orElseThrow().value());
   }
