@@ -54,6 +54,7 @@ final class SnapshotStream {
   Future<Sent> send() {
     // A lease that a key has and the list lacks has just ended.
     SnapshotPlan plan = new SnapshotPlan(1);
+    plan.addRoot(call.principal().subject());
     SnapshotReads reads =
         new SnapshotReads(
             ranges.store(),

@@ -374,7 +374,7 @@ class EtcdSnapshotIT {
     Path empty = save("rights");
     assertThat(etcd.owner("rights", "audit list --action kv.snapshot -o json").orFail().out())
         .contains("\"begun\"", "\"ok\"", "ann");
-    try (RestoredEtcd restored = RestoredEtcd.start(RestoredEtcd.servers().get(0), empty)) {
+    try (RestoredEtcd restored = RestoredEtcd.start(RestoredEtcd.servers().get(0), empty, "ann")) {
       assertThat(keys(restored.client(), false)).isEmpty();
     }
   }

@@ -132,6 +132,7 @@ final class KubernetesMigrationIT {
     command = new ArrayList<>(List.of("etcdutl", "snapshot", "restore", file));
     command.addAll(etcd.memberFlags());
     Command.run(command, Map.of(), Await.PATIENCE).orFail();
+    RestoredEtcd.open(Path.of("etcd"), directory, etcd.memberFlags(), 0, "ann").close();
     etcd.start();
   }
 

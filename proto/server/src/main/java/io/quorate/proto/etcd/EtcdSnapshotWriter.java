@@ -1,6 +1,7 @@
 package io.quorate.proto.etcd;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.etcd.v3.KeyValue;
 import io.quorate.etcd.v3.StoredLease;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Writes a snapshot that {@code etcdutl snapshot restore} takes, without seeking. Its revision is
  * far above those of its keys, and is marked as compacted, so that clients of the restored etcd
  * reload their caches. It names no storage version, so that etcd 3.4 and later all open it.
+ *
+ * <p>Authentication is on in the file. Quorate keeps no bcrypt hashes, which etcd needs, so the
+ * file's users have no password, and sign in with a client certificate.
  *
  * <p>It throws {@link IllegalStateException} before the hash is written if the keys are not those
  * of the plan. Not thread-safe.
@@ -97,6 +101,7 @@ public final class EtcdSnapshotWriter {
     } else if (!buckets.containsKey(EtcdSchema.LEASE)) {
       buckets.put(EtcdSchema.LEASE, leaseTree.finish());
       writeMeta();
+      writeAuth();
       EtcdSchema.EMPTY.forEach(name -> buckets.put(name, new BoltTree(file).finish()));
     } else if (!file.pad()) {
       file.finish(buckets);
@@ -114,6 +119,20 @@ public final class EtcdSnapshotWriter {
     // etcd's tools take the last record for the revision. No client can see the empty key.
     keyTree.add(EtcdSchema.tombstone(revision), new byte[0]);
     buckets.put(EtcdSchema.KEY, keyTree.finish());
+  }
+
+  private void writeAuth() {
+    BoltTree auth = new BoltTree(file);
+    auth.add("authEnabled".getBytes(US_ASCII), new byte[] {1});
+    auth.add("authRevision".getBytes(US_ASCII), EtcdSchema.number(1));
+    buckets.put(EtcdSchema.AUTH, auth.finish());
+    BoltTree roles = new BoltTree(file);
+    roles.add(EtcdSchema.ROOT.getBytes(US_ASCII), EtcdSchema.role(EtcdSchema.ROOT));
+    buckets.put(EtcdSchema.ROLES, roles.finish());
+    BoltTree users = new BoltTree(file);
+    plan.roots()
+        .forEach(user -> users.add(user.getBytes(UTF_8), EtcdSchema.user(user, EtcdSchema.ROOT)));
+    buckets.put(EtcdSchema.USERS, users.finish());
   }
 
   private void writeMeta() {

@@ -6,6 +6,9 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.op.RevisionLimits;
 import java.time.Duration;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * What must be known of a snapshot before its first byte is written: its leases, and the size of
@@ -18,6 +21,7 @@ public final class SnapshotPlan {
   private static final int MAX_LEASE_BYTES = Bolt.ELEMENT_BYTES + Long.BYTES + 32;
 
   private final SnapshotLeases leases;
+  private final SortedSet<String> roots = new TreeSet<>(Set.of(EtcdSchema.ROOT));
   private long keys;
   private long keyBytes;
   private long highestRevision;
@@ -29,6 +33,15 @@ public final class SnapshotPlan {
    */
   public SnapshotPlan(int unknownLeaseSeconds) {
     leases = new SnapshotLeases(unknownLeaseSeconds);
+  }
+
+  /** Gives a user etcd's role {@code root}, which the user {@code root} always has. */
+  public void addRoot(String user) {
+    roots.add(user);
+  }
+
+  SortedSet<String> roots() {
+    return roots;
   }
 
   public void add(LeaseState lease) {
@@ -89,10 +102,12 @@ public final class SnapshotPlan {
   long pages() {
     int tombstoneBytes = Bolt.ELEMENT_BYTES + EtcdSchema.REVISION_BYTES + 1;
     int metaPages = 1;
+    int authPages = 3;
     return BoltWriter.FIXED_PAGES
         + BoltTree.maxPages(keyBytes + tombstoneBytes)
         + BoltTree.maxPages(leases.maxCount() * MAX_LEASE_BYTES)
         + metaPages
+        + authPages
         + EtcdSchema.EMPTY.size();
   }
 }
