@@ -1,7 +1,8 @@
 <configuration>
+  <conversionRule conversionWord="escapedMessage" class="io.quorate.runtime.settings.EscapedLogMessage" />
   <!-- Else it would tell at each start that one of the appenders is not used. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener" />
-  <variable name="line" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level [%thread] %logger{0} - %msg%n" />
+  <variable name="line" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level [%thread] %logger{0} - %escapedMessage" />
   <!-- Logs go to stderr; what starts the process decides where they stay. -->
   <appender name="text" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -1,10 +1,11 @@
 <!-- The test server's stdout has only its address. Its stderr becomes a part of the tests' output, so it has only errors by default. -->
 <configuration>
+  <conversionRule conversionWord="escapedMessage" class="io.quorate.runtime.settings.EscapedLogMessage" />
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS, UTC} %-5level [%thread] %logger{0} - %msg%n</pattern>
+      <pattern>%d{HH:mm:ss.SSS, UTC} %-5level [%thread] %logger{0} - %escapedMessage</pattern>
     </encoder>
   </appender>
   <logger name="com.alipay.sofa" level="ERROR"/>

@@ -1,10 +1,11 @@
 <!-- The CLI speaks by itself; a library's warning goes to stderr. -->
 <configuration>
+  <conversionRule conversionWord="escapedMessage" class="io.quorate.runtime.settings.EscapedLogMessage" />
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%level %logger{0}: %msg%n</pattern>
+      <pattern>%level %logger{0}: %escapedMessage</pattern>
     </encoder>
   </appender>
   <logger name="com.password4j" level="OFF"/>
