@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.proto.bytes.ControlCharacters;
 import java.io.Console;
 import picocli.CommandLine.Option;
 
@@ -23,12 +24,13 @@ public final class Confirmation {
     Console console = shell.console();
     if (console == null) {
       throw new CliException(
-          ExitCode.CONFIRMATION_NEEDED,
-          "there is no terminal to confirm at; confirm with --yes\n" + warning);
+              ExitCode.CONFIRMATION_NEEDED,
+              "there is no terminal to confirm at; confirm with --yes")
+          .followedBy(warning.lines().toList());
     }
-    shell.say(warning);
-    String answer = console.readLine("Type \"%s\" to continue: ", word);
-    if (!word.equals(answer)) {
+    shell.err().println(warning);
+    String answer = console.readLine("Type \"%s\" to continue: ", ControlCharacters.escape(word));
+    if (!ControlCharacters.escape(word).equals(answer)) {
       throw new CliException(ExitCode.CONFIRMATION_NEEDED, "not confirmed; nothing was done");
     }
   }

@@ -84,6 +84,11 @@ public final class PrivateFiles {
     return text.lines().findFirst().orElse("");
   }
 
+  /** Creates an empty file with mode 0600, and fails if it exists. */
+  public static Path create(Path file) throws IOException {
+    return Files.createFile(file, OWNER_ONLY);
+  }
+
   /** Creates an empty file with mode 0600, unless it exists. */
   public static void touch(Path file) throws IOException {
     try {

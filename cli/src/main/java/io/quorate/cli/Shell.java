@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.proto.bytes.ControlCharacters;
 import io.quorate.proto.file.TextFile;
 import java.io.BufferedOutputStream;
 import java.io.Console;
@@ -18,12 +19,19 @@ import org.jspecify.annotations.Nullable;
  * The process environment: standard streams, variables, and which streams are terminals. Commands
  * access them only through this record, so that tests can simulate a user or a pipe.
  *
- * @param out for data, buffered: flushed when the command ends
- * @param err for everything else
+ * <p>Commands write through {@link #out}, {@link #err} and {@link #say}, which escape control
+ * characters, or through {@link #data}.
+ *
+ * @param stdout for results, buffered: flushed when the command ends
+ * @param stderr for everything else
  * @param terminals the file descriptors that are terminals, such as {@code "012"}
  */
 public record Shell(
-    Map<String, String> env, InputStream in, PrintStream out, PrintStream err, String terminals) {
+    Map<String, String> env,
+    InputStream in,
+    PrintStream stdout,
+    PrintStream stderr,
+    String terminals) {
   private static final int OUT_BUFFER_BYTES = 64 << 10;
 
   /**
@@ -80,9 +88,23 @@ public record Shell(
     return outIsTerminal() && variable("NO_COLOR").isEmpty() && !"dumb".equals(env.get("TERM"));
   }
 
-  /** Prints a message for the user to stderr. */
+  public TextOutput out() {
+    return new TextOutput(stdout);
+  }
+
+  public TextOutput err() {
+    return new TextOutput(stderr);
+  }
+
+  /** Returns stdout for bytes that a script asks for. Only a terminal gets them escaped. */
+  public PrintStream data() {
+    return outIsTerminal() ? out() : stdout;
+  }
+
+  /** Prints a message to stderr, on one line. A leading line feed gives a blank line before it. */
   public void say(String message) {
-    err.println(message);
+    int start = message.startsWith("\n") ? 1 : 0;
+    err().println(message.substring(0, start) + ControlCharacters.escape(message.substring(start)));
   }
 
   /** Warns if an option has no effect. It is not an error, since scripts may pass it. */

@@ -59,7 +59,8 @@ final class ApplyErrors {
 
   private CliException failure(String number) {
     return new CliException(
-        rejection == null ? ExitCode.ERROR : ExitCode.of(rejection.code()),
-        number + " errors; nothing was changed:\n  " + String.join("\n  ", messages));
+            rejection == null ? ExitCode.ERROR : ExitCode.of(rejection.code()),
+            number + " errors; nothing was changed:")
+        .followedBy(messages.stream().map("  "::concat).toList());
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.cli.audit;
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
@@ -26,7 +27,6 @@ import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -134,10 +134,10 @@ public final class AuditCommand extends CommandGroup {
       throws IOException {
     Audit audit = audit(options);
     if (file == null || Shell.isStream(file)) {
-      write(audit, filter.parameters(), after, shell.out());
+      write(audit, filter.parameters(), after, shell.data());
       return;
     }
-    try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+    try (OutputStream out = Files.newOutputStream(PrivateFiles.create(file))) {
       write(audit, filter.parameters(), after, out);
     } catch (FileAlreadyExistsException e) {
       throw new CliException(ExitCode.USAGE, file + " exists; name another file", e);

@@ -44,7 +44,7 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (BulkInput input = BulkInput.open(file, shell)) {
       Conversion.Records records = Conversion.of(input, options, false, null, shell);
-      records.lines().transferTo(shell.out());
+      records.lines().transferTo(shell.data());
       if (shell.out().checkError()) {
         throw new IOException("the output can't be written, so it is incomplete");
       }

@@ -73,7 +73,7 @@ public final class ExportCommand extends GatewayCommand {
             request.withSnapshot(consistency.isSnapshot()),
             new Progress(shell, "exported", 0));
     if (file == null) {
-      exporter.toStream(shell.out());
+      exporter.toStream(shell.data());
       if (exporter.skipped() > 0) {
         shell.say(exporter.summary(""));
       }

@@ -2,6 +2,7 @@ package io.quorate.cli.bulk;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.WholeFile;
 import io.quorate.cli.output.Units;
 import io.quorate.client.ByteSink;
 import io.quorate.client.JsonBytes;
@@ -19,7 +20,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,9 +80,9 @@ final class Exporter {
     if (kept.isEmpty()) {
       // The old checkpoint does not describe the partial file that this run writes.
       state.delete();
+      WholeFile.begin(partial);
     }
-    try (FileChannel channel =
-            FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE);
         OutputStream out = Channels.newOutputStream(channel)) {
       String token = resume(channel, kept);
       long savedAt = System.nanoTime();
@@ -100,7 +100,7 @@ final class Exporter {
       channel.force(true);
     }
     progress.clear();
-    Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    WholeFile.complete(partial, file);
     state.delete();
   }
 
@@ -121,7 +121,6 @@ final class Exporter {
   private @Nullable String resume(FileChannel channel, Optional<ExportState> kept)
       throws IOException {
     if (kept.isEmpty()) {
-      channel.truncate(0);
       return null;
     }
     ExportState state = kept.get();

@@ -50,7 +50,7 @@ public abstract class MoveCommand extends ResultCommand {
       print(plan, this::summary);
       return ExitCode.OK;
     }
-    shell.say(summary(plan));
+    shell.err().println(summary(plan));
     JobInfo job = confirm(plan) ? admin.call(request(false, plan.planId())).job() : null;
     return job == null
         ? ExitCode.OK

@@ -71,9 +71,7 @@ public final class DeliveryCommand extends ResultCommand {
       new DeliveryWait(shell, this::client, follow.folder(), wait, connection.arguments())
           .await(values -> true);
     } catch (CliException e) {
-      throw e.exitCode() == ExitCode.DEGRADED
-          ? new CliException(e.exitCode(), e.getMessage() + "\n" + undoAdvice(follow), e)
-          : e;
+      throw e.exitCode() == ExitCode.DEGRADED ? e.followedBy(List.of(undoAdvice(follow))) : e;
     }
   }
 

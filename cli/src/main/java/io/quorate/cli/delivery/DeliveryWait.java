@@ -100,9 +100,8 @@ public final class DeliveryWait {
     boolean isSettled = System.nanoTime() - settledNanos >= 0;
     for (Turn halt : view.haltsOf(state)) {
       if (isSettled || !halt.failure().equals(DeliveryView.LOST)) {
-        throw new CliException(
-            ExitCode.DEGRADED,
-            DeliveryText.halt(halt) + "\nIf the values are not the cause: " + retryCommand);
+        throw new CliException(ExitCode.DEGRADED, DeliveryText.halt(halt))
+            .followedBy(List.of("If the values are not the cause: " + retryCommand));
       }
     }
     if (view.hasDelivered(state)) {

@@ -204,23 +204,26 @@ final class ReadinessWait {
 
   private CliException stuck(String waiting, Duration patience) {
     return new CliException(
-        ExitCode.TIMEOUT,
-        ("the cluster does not serve, and has made no progress for %s s while %s%n"
-                + "Logs are in %s/*/log; --timeout SECONDS waits longer")
-            .formatted(patience.toSeconds(), waiting, layout.directory()));
+            ExitCode.TIMEOUT,
+            "the cluster does not serve, and has made no progress for %s s while %s"
+                .formatted(patience.toSeconds(), waiting))
+        .followedBy(
+            List.of(
+                "Logs are in " + layout.directory() + "/*/log; --timeout SECONDS waits longer"));
   }
 
   private CliException endedEarly(String service, int exitCode) {
     Path log = layout.log(service);
-    String end;
+    List<String> end;
     try {
       List<String> lines = new String(Files.readAllBytes(log), UTF_8).lines().toList();
-      end = String.join("\n  ", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
+      end = lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
     } catch (IOException e) {
-      end = "(can't be read: " + e.getMessage() + ")";
+      end = List.of("(can't be read: " + e.getMessage() + ")");
     }
     return CliException.error(
-        "%s ended with code %s while starting. The end of %s:%n  %s"
-            .formatted(service, exitCode, log, end));
+            "%s ended with code %s while starting. The end of %s:"
+                .formatted(service, exitCode, log))
+        .followedBy(end.stream().map(line -> "  " + line.replace("\t", "  ")).toList());
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli.diff;
 
 import io.quorate.cli.Shell;
+import io.quorate.proto.bytes.ControlCharacters;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,8 @@ import picocli.CommandLine.Option;
 public final class DiffOption {
   private static final int MAX_CHARACTERS = 4 << 20;
 
-  /** Control characters and overrides of the text's direction could hide a change. */
-  private static final Pattern MISLEADING = Pattern.compile("[\\p{Cc}\\p{Cf}&&[^\\n\\t]]");
+  /** Characters without a glyph could hide a change. */
+  private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\r]");
 
   @Option(
       names = "--diff",
@@ -38,7 +39,7 @@ public final class DiffOption {
     if (characters > MAX_CHARACTERS) {
       return "The lines are not shown, because the preview is too long.\n";
     }
-    String diff = MISLEADING.matcher(ValueDiff.of(before, after, true)).replaceAll("\uFFFD");
+    String diff = ControlCharacters.escape(ValueDiff.of(before, after, true), INVISIBLE);
     characters += diff.length();
     return diff;
   }

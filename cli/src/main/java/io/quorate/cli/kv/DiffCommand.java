@@ -56,10 +56,8 @@ final class DiffCommand extends ResultCommand {
     HistoryRow old = find(rows, oldRow);
     HistoryRow next = find(rows, newRow);
     String diff = ValueDiff.of(value(old), value(next), !isRaw);
-    // On a terminal, the control characters of a value could hide a change.
-    String shown = shell.outIsTerminal() ? diff.replaceAll("[\\p{Cc}&&[^\\n\\t]]", "\uFFFD") : diff;
     if (printsText()) {
-      shell.out().print("--- " + old.label() + "\n+++ " + next.label() + "\n" + shown);
+      shell.data().print("--- " + old.label() + "\n+++ " + next.label() + "\n" + diff);
     } else {
       print(
           new Difference(old.entry().revision(), next.entry().revision(), diff), Difference::diff);

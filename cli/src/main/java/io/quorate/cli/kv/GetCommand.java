@@ -47,7 +47,7 @@ final class GetCommand extends KeyCommand {
     Format format = format();
     if (format == null) {
       byte[] value = record.requireValue();
-      shell.out().write(value, 0, value.length);
+      shell.data().write(value, 0, value.length);
       if (shell.outIsTerminal() && value.length > 0 && value[value.length - 1] != '\n') {
         // Only on a terminal, where the shell prompt would look like part of the value.
         shell.out().println();

@@ -86,7 +86,7 @@ final class PurgeCommand extends ResultCommand {
                     ? ", and compacted the history window of all keys, because not all servers are upgraded"
                     : ", and any earlier values in the history window"));
     shell.say("The old values leave the nodes' files within a day.");
-    shell.say(backups(client));
+    backups(client).forEach(shell::say);
     if (exists) {
       shell.say(stays);
     }
@@ -122,7 +122,7 @@ final class PurgeCommand extends ResultCommand {
   }
 
   /** Any backup may have a purged value, as a current or a kept version. */
-  private static String backups(QuorateClient client) {
+  private static List<String> backups(QuorateClient client) {
     String others =
         "Backups of the cluster or of a group, and the change archive, may still have them.";
     List<String> ids;
@@ -132,17 +132,19 @@ final class PurgeCommand extends ResultCommand {
               .map(BackupInfo::backupId)
               .toList();
     } catch (QuorateException e) {
-      return "Backups and the change archive may still have them. The backups can't be listed: "
-          + e.detail();
+      return List.of(
+          "Backups and the change archive may still have them. The backups can't be listed: "
+              + e.detail());
     }
     if (ids.isEmpty()) {
-      return "The tenant has no backups. " + others;
+      return List.of("The tenant has no backups. " + others);
     }
-    return "They may be in %s of the tenant, which `quorate backup delete` deletes: %s%s\n%s"
-        .formatted(
-            Units.count(ids.size(), "backup"),
-            String.join(", ", ids.subList(0, Math.min(ids.size(), SHOWN_BACKUPS))),
-            ids.size() > SHOWN_BACKUPS ? ", and the older ones in `quorate backup list`" : "",
-            others);
+    return List.of(
+        "They may be in %s of the tenant, which `quorate backup delete` deletes: %s%s"
+            .formatted(
+                Units.count(ids.size(), "backup"),
+                String.join(", ", ids.subList(0, Math.min(ids.size(), SHOWN_BACKUPS))),
+                ids.size() > SHOWN_BACKUPS ? ", and the older ones in `quorate backup list`" : ""),
+        others);
   }
 }

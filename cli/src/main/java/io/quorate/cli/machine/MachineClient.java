@@ -100,8 +100,8 @@ final class MachineClient {
   private MachineReply sendToAny(byte[] body) throws InterruptedException {
     long deadline = System.nanoTime() + RETRY_FOR.toNanos();
     while (true) {
-      StringBuilder failures =
-          new StringBuilder("no gateway of the cluster has accepted the request:");
+      List<String> failures =
+          new ArrayList<>(List.of("no gateway of the cluster has accepted the request:"));
       boolean areAllForeign = true;
       for (int i = 0; i < gateways.size(); i++) {
         try {
@@ -110,17 +110,17 @@ final class MachineClient {
           areAllForeign &=
               Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                   .anyMatch(ClusterTrust.ForeignServerException.class::isInstance);
-          failures
-              .append("\n  ")
-              .append(gateways.get(0))
-              .append(": ")
-              .append(Objects.toString(e.getMessage(), "no connection can be opened"));
+          failures.add(
+              "  "
+                  + gateways.get(0)
+                  + ": "
+                  + Objects.toString(e.getMessage(), "no connection can be opened"));
           Collections.rotate(gateways, -1);
         }
       }
       if (areAllForeign || System.nanoTime() - deadline > 0) {
         throw new CliException(
-            areAllForeign ? ExitCode.NOT_ALLOWED : ExitCode.UNAVAILABLE, failures.toString());
+            areAllForeign ? ExitCode.NOT_ALLOWED : ExitCode.UNAVAILABLE, failures, null);
       }
       TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
     }

@@ -166,11 +166,9 @@ record MachineMove(
       if (e.exitCode() != ExitCode.UNAVAILABLE) {
         throw e;
       } else if (!to.has(ServerKind.NODE)) {
-        throw new CliException(
-            ExitCode.UNAVAILABLE,
-            e.getMessage()
-                + "\nIf the machines with a node have moved too, move them first, and name them with --others.",
-            e);
+        throw e.followedBy(
+            List.of(
+                "If the machines with a node have moved too, move them first, and name them with --others."));
       }
     }
     if (others.isEmpty() && before.gateways().size() > 1) {
@@ -243,10 +241,12 @@ record MachineMove(
       }
       if (missing.size() == others.size()
           || (!missing.isEmpty() && !Poll.until(QUORUM_WAIT, () -> areReady(units)))) {
-        shell.say(
-            ("%s runs at %s, and waits for the nodes at %s. Run quorate machine move on their machines.\n"
-                    + "It then serves, and registers its address within minutes. To check that, run: quorate machine list")
-                .formatted(to.name(), to.host(), String.join(", ", missing)));
+        shell
+            .err()
+            .println(
+                ("%s runs at %s, and waits for the nodes at %s. Run quorate machine move on their machines.\n"
+                        + "It then serves, and registers its address within minutes. To check that, run: quorate machine list")
+                    .formatted(to.name(), to.host(), String.join(", ", missing)));
         return false;
       }
     }

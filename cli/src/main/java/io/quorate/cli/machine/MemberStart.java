@@ -66,17 +66,19 @@ record MemberStart(Shell shell, MachineFiles files, MachineState state, MachineC
                 machine.name(),
                 machine.has(ServerKind.GATEWAY) ? ", and serves at " + url : "",
                 growth));
-    shell.say(
-        client
-            .session()
-            .map(session ->
-                ("You are signed in as %1$s of the tenant system, which operates the cluster."
-                        + " See: quorate status\n"
-                        + "To read or write keys here, run: quorate login %2$s --ca %3$s --tenant default")
-                    .formatted(session.username(), url, files.authorities()))
-            .orElse(
-                "To sign in, run: quorate login %s --ca %s --tenant system"
-                    .formatted(url, files.authorities())));
+    shell
+        .err()
+        .println(
+            client
+                .session()
+                .map(session ->
+                    ("You are signed in as %1$s of the tenant system, which operates the cluster."
+                            + " See: quorate status\n"
+                            + "To read or write keys here, run: quorate login %2$s --ca %3$s --tenant default")
+                        .formatted(session.username(), url, files.authorities()))
+                .orElse(
+                    "To sign in, run: quorate login %s --ca %s --tenant system"
+                        .formatted(url, files.authorities())));
   }
 
   private void rejoin(ServerUnits units, Optional<Admin> admin)

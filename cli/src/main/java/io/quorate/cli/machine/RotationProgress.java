@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -66,8 +67,7 @@ final class RotationProgress {
         if (e.exitCode() != ExitCode.UNAVAILABLE) {
           throw e;
         } else if (System.nanoTime() - repliedNanos > OUTAGE.toNanos()) {
-          throw new CliException(
-              e.exitCode(), e.getMessage() + "\nThe job continues. Repeat this command.", e);
+          throw e.followedBy(List.of("The job continues. Repeat this command."));
         }
         say("retrying: " + e.getMessage());
       }

@@ -69,7 +69,7 @@ record RotationRequest(
         effect(remaining, changesRoot),
         options.expels().isEmpty() ? "rotate" : String.join(" ", options.expels()));
     if (options.confirmation.isSkipped()) {
-      shell.say(effect(remaining, changesRoot));
+      shell.err().println(effect(remaining, changesRoot));
     }
 
     UnfinishedRotation begun =

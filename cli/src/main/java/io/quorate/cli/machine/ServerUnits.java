@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,8 @@ final class ServerUnits {
             });
     if (!hasEnded) {
       throw failure(
-          server, "is not ready after " + START_WAIT.toMinutes() + " minutes:\n" + lastReadiness);
+          server,
+          "is not ready after " + START_WAIT.toMinutes() + " minutes: " + lastReadiness.strip());
     }
   }
 
@@ -107,22 +109,23 @@ final class ServerUnits {
 
   private static CliException failure(ServerKind server, String predicate)
       throws IOException, InterruptedException {
+    String log =
+        ProgramRun.of(
+                "journalctl",
+                "--unit",
+                server.unit(),
+                "--lines",
+                "8",
+                "--output",
+                "cat",
+                "--no-pager")
+            .output();
     return new CliException(
-        ExitCode.UNAVAILABLE,
-        "the %s %s\nIts log ends with:\n%s\nRemove the cause, and repeat this command."
-            .formatted(
-                server,
-                predicate,
-                ProgramRun.of(
-                        "journalctl",
-                        "--unit",
-                        server.unit(),
-                        "--lines",
-                        "8",
-                        "--output",
-                        "cat",
-                        "--no-pager")
-                    .output()));
+            ExitCode.UNAVAILABLE,
+            List.of("the " + server + " " + predicate, "Its log ends with:"),
+            null)
+        .followedBy(log.lines().toList())
+        .followedBy(List.of("Remove the cause, and repeat this command."));
   }
 
   void enableRenewals() throws IOException, InterruptedException {

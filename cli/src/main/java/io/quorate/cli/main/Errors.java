@@ -5,8 +5,10 @@ import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.FileErrors;
 import io.quorate.cli.Shell;
+import io.quorate.cli.TextOutput.Colour;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.client.ProblemDetails;
+import io.quorate.proto.bytes.ControlCharacters;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -102,15 +104,15 @@ record Errors(Shell shell) {
     // Flush buffered output, so that it precedes the error.
     shell.out().flush();
     if (error instanceof DryRun.End) {
-      shell.say(String.valueOf(error.getMessage()));
+      shell.err().println(String.valueOf(error.getMessage()));
       return ExitCode.OK;
     }
     if (error instanceof CliException failure) {
-      say(String.valueOf(failure.getMessage()));
+      sayLines(String.valueOf(failure.getMessage()));
       return failure.exitCode();
     }
     if (error instanceof ConfigException) {
-      say(String.valueOf(error.getMessage()));
+      sayLines(String.valueOf(error.getMessage()));
       return ExitCode.ERROR;
     }
     if (error instanceof QuorateException refusal) {
@@ -206,8 +208,12 @@ record Errors(Shell shell) {
   }
 
   private void say(String message) {
+    sayLines(ControlCharacters.escape(message));
+  }
+
+  private void sayLines(String message) {
     String prefix = "error: ";
     boolean colour = shell.errIsTerminal() && shell.variable("NO_COLOR").isEmpty();
-    shell.say((colour ? "\u001b[31m" + prefix + "\u001b[0m" : prefix) + message);
+    shell.err().println((colour ? Colour.RED.of(prefix) : prefix) + message);
   }
 }

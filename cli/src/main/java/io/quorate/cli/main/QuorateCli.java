@@ -82,6 +82,7 @@ import picocli.CommandLine.ScopeType;
       "",
       "The cluster's operators are the users of the tenant \"system\".",
       "With --json, a command prints only JSON on standard output, or nothing if it has no result.",
+      "Control characters are escaped, except in values and exports that go to a pipe or a file.",
       "",
       "Exit codes: 0 ok, 1 error, 2 usage, 3 not found, 4 not allowed, 5 unavailable, 6 conflict,",
       "7 confirmation needed, 8 degraded, 9 differences, 124 timeout, 130 interrupted."
@@ -237,8 +238,8 @@ public final class QuorateCli {
     return commands
         .setParameterExceptionHandler(errors::usage)
         .setExecutionExceptionHandler(errors::failed)
-        .setOut(new PrintWriter(shell.out(), true, StandardCharsets.UTF_8))
-        .setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8))
+        .setOut(new PrintWriter(shell.stdout(), true, StandardCharsets.UTF_8))
+        .setErr(new PrintWriter(shell.stderr(), true, StandardCharsets.UTF_8))
         .setColorScheme(
             CommandLine.Help.defaultColorScheme(
                 shell.colour() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))

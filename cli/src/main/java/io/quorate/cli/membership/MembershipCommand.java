@@ -72,7 +72,7 @@ abstract class MembershipCommand extends ResultCommand {
       annotate(admin, plan);
       return ExitCode.OK;
     }
-    shell.say(summary(plan));
+    shell.err().println(summary(plan));
     annotate(admin, plan);
     shown(plan);
     if (!hasWork(plan)) {

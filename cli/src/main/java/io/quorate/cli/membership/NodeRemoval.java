@@ -11,8 +11,8 @@ import io.quorate.proto.error.QuorateException;
 public final class NodeRemoval {
   /** What an operator does after the removal of a machine. */
   public static final String ERASE_MACHINE =
-      "Take it out of your load balancers, DNS and clients. Then stop its servers, and erase its /etc/quorate and /var/lib/quorate. This stops them:\n"
-          + "  systemctl disable --now quorate-renew.timer quorate-gateway quorate-node";
+      "Take it out of your load balancers, DNS and clients. Then stop its servers, and erase its /etc/quorate and /var/lib/quorate. This stops them:"
+          + " systemctl disable --now quorate-renew.timer quorate-gateway quorate-node";
 
   private NodeRemoval() {}
 

@@ -1,14 +1,10 @@
 package io.quorate.cli.output;
 
 import io.quorate.cli.Shell;
+import io.quorate.cli.TextOutput.Colour;
 
 /** Colours the names of states on a terminal. */
 public final class Colours {
-  private static final String GREEN = "\u001b[32m";
-  private static final String YELLOW = "\u001b[33m";
-  private static final String RED = "\u001b[31m";
-  private static final String RESET = "\u001b[0m";
-
   private Colours() {}
 
   /** Colours a state name; returns any other text unchanged. */
@@ -17,9 +13,9 @@ public final class Colours {
       return word;
     }
     return switch (word) {
-      case "healthy", "up", "ok" -> GREEN + word + RESET;
-      case "degraded", "warning" -> YELLOW + word + RESET;
-      case "no_quorum", "unreachable", "failed", "error" -> RED + word + RESET;
+      case "healthy", "up", "ok" -> Colour.GREEN.of(word);
+      case "degraded", "warning" -> Colour.YELLOW.of(word);
+      case "no_quorum", "unreachable", "failed", "error" -> Colour.RED.of(word);
       default -> word;
     };
   }

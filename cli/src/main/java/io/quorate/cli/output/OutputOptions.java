@@ -51,7 +51,7 @@ public final class OutputOptions {
   public <T> void print(Shell shell, T result, Function<T, String> text) {
     Format chosen = format();
     switch (chosen == null ? Format.TABLE : chosen) {
-      case TABLE -> shell.out().println(text.apply(result));
+      case TABLE -> shell.out().println(text.apply(EscapedResult.of(result)));
       case JSON -> shell.out().println(JsonOutput.tree(result).toPrettyString());
       case JSONL -> shell.out().println(JsonOutput.tree(result));
       case YAML -> shell.out().print(Yaml.document(JsonOutput.tree(result)));

@@ -13,6 +13,7 @@ import io.quorate.client.TransactionResult.Step;
 import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.client.WriteResult;
 import io.quorate.client.admin.GrantInfo;
+import io.quorate.proto.bytes.ControlCharacters;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Modification;
@@ -21,10 +22,7 @@ import io.quorate.proto.time.Timestamps;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.HexFormat;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats records, keys and values as text and as JSON. */
@@ -137,24 +135,14 @@ public final class RecordFormatter {
 
   /** Formats a key on one line, with invisible characters escaped; as base64 if not UTF-8. */
   public static String text(byte[] key) {
-    return INVISIBLE
-        .matcher(line(key))
-        .replaceAll(found -> Matcher.quoteReplacement(escaped(found.group())));
-  }
-
-  private static String escaped(String text) {
-    return text.chars()
-        .mapToObj(c -> "\\u" + HexFormat.of().toHexDigits((char) c))
-        .collect(Collectors.joining());
+    return ControlCharacters.escape(line(key), INVISIBLE);
   }
 
   private static String line(byte[] bytes) {
     if (!JsonBytes.isUtf8(bytes)) {
       return "base64:" + Base64.getEncoder().encodeToString(bytes);
     }
-    StringBuilder line = new StringBuilder();
-    new String(bytes, StandardCharsets.UTF_8).codePoints().forEach(c -> append(line, c));
-    return line.toString();
+    return ControlCharacters.escape(new String(bytes, StandardCharsets.UTF_8));
   }
 
   public static String shortText(byte[] bytes) {
@@ -163,21 +151,6 @@ public final class RecordFormatter {
     return length <= TABLE_VALUE_LENGTH
         ? text
         : text.substring(0, text.offsetByCodePoints(0, TABLE_VALUE_LENGTH - 1)) + "…";
-  }
-
-  private static void append(StringBuilder line, int c) {
-    switch (c) {
-      case '\n' -> line.append("\\n");
-      case '\r' -> line.append("\\r");
-      case '\t' -> line.append("\\t");
-      default -> {
-        if (Character.isISOControl(c)) {
-          line.append("\\u").append(HexFormat.of().toHexDigits((char) c));
-        } else {
-          line.appendCodePoint(c);
-        }
-      }
-    }
   }
 
   /** Names the keys with a prefix, as {@code prefix users/} or {@code all keys}. */

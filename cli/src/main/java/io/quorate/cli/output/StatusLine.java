@@ -4,8 +4,6 @@ import io.quorate.cli.Shell;
 
 /** A progress line on stderr that is redrawn in place; shown only on a terminal. Thread-safe. */
 public final class StatusLine {
-  private static final String ERASE = "\r\u001b[K";
-
   private final Shell shell;
   private boolean shown;
 
@@ -20,8 +18,7 @@ public final class StatusLine {
   public synchronized void show(String text) {
     if (isSeen()) {
       shown = true;
-      shell.err().print(ERASE + text);
-      shell.err().flush();
+      shell.err().redraw(text);
     }
   }
 
@@ -29,8 +26,7 @@ public final class StatusLine {
   public synchronized void clear() {
     if (shown) {
       shown = false;
-      shell.err().print(ERASE);
-      shell.err().flush();
+      shell.err().redraw("");
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli.output;
 
 import io.quorate.cli.Shell;
+import io.quorate.proto.bytes.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,10 @@ final class TableWriter<T> implements RowWriter<T> {
 
   @Override
   public void write(T row) {
-    List<String> cells = table.columns().stream().map(column -> column.cell().apply(row)).toList();
+    List<String> cells =
+        table.columns().stream()
+            .map(column -> ControlCharacters.escape(column.cell().apply(row)))
+            .toList();
     Line line = new Line(cells, table.note().apply(row));
     if (widths.length > 0) {
       print(line);
@@ -66,7 +70,7 @@ final class TableWriter<T> implements RowWriter<T> {
   private void print(Line row) {
     print(row.cells());
     if (row.note() != null) {
-      shell.out().println(" ".repeat(widths[0]) + GAP + row.note());
+      shell.out().println(" ".repeat(widths[0]) + GAP + ControlCharacters.escape(row.note()));
     }
   }
 

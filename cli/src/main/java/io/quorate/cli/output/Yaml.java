@@ -2,8 +2,14 @@ package io.quorate.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.proto.bytes.ControlCharacters;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
 
 /** Formats JSON trees as YAML. */
 public final class Yaml {
@@ -26,6 +32,17 @@ public final class Yaml {
     options.setAllowUnicode(true);
     options.setSplitLines(false);
     options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
-    return new org.yaml.snakeyaml.Yaml(options).dump(MAPPER.convertValue(json, Object.class));
+    Representer representer =
+        new Representer(options) {
+          /** Only in double quotes does an escape keep the value. */
+          @Override
+          protected Node representScalar(Tag tag, String value, @Nullable ScalarStyle style) {
+            boolean isPlain = ControlCharacters.escapeKeepingLayout(value).equals(value);
+            return super.representScalar(tag, value, isPlain ? style : ScalarStyle.DOUBLE_QUOTED);
+          }
+        };
+    representer.setDefaultFlowStyle(options.getDefaultFlowStyle());
+    return new org.yaml.snakeyaml.Yaml(representer, options)
+        .dump(MAPPER.convertValue(json, Object.class));
   }
 }

@@ -37,8 +37,9 @@ import picocli.CommandLine.Option;
     header = "Make the keys with a prefix match a directory, or a file of settings.",
     description = {
       "Each file of DIR becomes one key. Text is stored as UTF-8 with LF, and JSON and YAML must",
-      "be valid. The files of git, editors and `kv pull` are skipped. Each setting of a .env,",
-      "properties, YAML or JSON FILE becomes one key, such as db/port, and keeps its spelling.",
+      "be valid. Files that git ignores are skipped, like those of git, editors and `kv pull`.",
+      "Each setting of a .env, properties, YAML or JSON FILE becomes one key, such as db/port,",
+      "and keeps its spelling.",
       "",
       "It shows the differences, asks, writes only what differs, and prints its undo command.",
       "Up to 128 changes and about 4 MiB are one transaction; a larger push is not atomic.",
@@ -174,16 +175,12 @@ public final class PushCommand extends ResultCommand {
                       .noneMatch(change -> values.containsKey(relative(change.key()))));
     } catch (CliException e) {
       // After a conflict, the undo would also remove somebody else's change.
-      throw e.exitCode() == ExitCode.CONFLICT
-          ? e
-          : new CliException(e.exitCode(), e.getMessage() + "\n" + advice, e);
+      throw e.exitCode() == ExitCode.CONFLICT ? e : e.followedBy(List.of(advice));
     } catch (QuorateException e) {
       throw new CliException(
           ExitCode.of(e.code()),
-          "the keys are written, but their delivery can't be followed: "
-              + e.detail()
-              + "\n"
-              + advice,
+          List.of(
+              "the keys are written, but their delivery can't be followed: " + e.detail(), advice),
           e);
     }
   }
@@ -216,7 +213,7 @@ public final class PushCommand extends ResultCommand {
               + Units.count(plan.others(), "key")
               + " that the files lack"
               + (prunes
-                  ? ", because of a lease, a TTL or an excluded name"
+                  ? ", because of a lease, a TTL, or an excluded or ignored name"
                   : "; --prune deletes such keys"));
     }
     if (!isAtomic) {
@@ -262,22 +259,27 @@ public final class PushCommand extends ResultCommand {
     PushWriter writer = new PushWriter(kv, plan);
     Thread onSignal =
         new Thread(
-            () -> shell.say("\ninterrupted; the same command applies the rest\n" + undo),
+            () ->
+                List.of("\ninterrupted; the same command applies the rest", undo)
+                    .forEach(shell::say),
             "push-stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
       transactions.forEach(writer::commit);
     } catch (QuorateException | CliException e) {
+      if (writer.applied() == 0 && !writer.isUncertain()) {
+        shell.say("nothing was changed");
+        throw e;
+      }
       shell.say(
-          writer.applied() == 0 && !writer.isUncertain()
-              ? "nothing was changed"
-              : "stopped after %s of %s%s; the same command applies the rest\nTo undo this: %s"
-                  .formatted(
-                      writer.applied(),
-                      Units.count(plan.changes().size(), "change"),
-                      writer.isUncertain() ? ", and one more transaction may be applied" : "",
-                      revertCommand(
-                          UndoState.ofPrefix(shell, client, prefix, current.position()))));
+          "stopped after %s of %s%s; the same command applies the rest"
+              .formatted(
+                  writer.applied(),
+                  Units.count(plan.changes().size(), "change"),
+                  writer.isUncertain() ? ", and one more transaction may be applied" : ""));
+      shell.say(
+          "To undo this: "
+              + revertCommand(UndoState.ofPrefix(shell, client, prefix, current.position())));
       throw e;
     } finally {
       Signals.release(onSignal);

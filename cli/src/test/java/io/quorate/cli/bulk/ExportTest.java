@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +66,30 @@ class ExportTest {
     assertThat(out).hasContent(CANONICAL);
     assertThat(Files.readAllBytes(out)).isEqualTo(Files.readAllBytes(in));
     assertThat(home.resolve("out.partial")).doesNotExist();
+  }
+
+  @Test
+  void anExportIsPrivateEvenIfAnOlderPartialFileIsNot() throws IOException {
+    Path out = home.resolve("out");
+    Files.setPosixFilePermissions(
+        Files.createFile(home.resolve("out.partial")),
+        PosixFilePermissions.fromString("rw-r--r--"));
+
+    assertThat(cli.run("kv", "export", "-o", out.toString()).code()).isZero();
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(out)))
+        .isEqualTo("rw-------");
+  }
+
+  @Test
+  void anExportKeepsTheModeOfTheFileThatItReplaces() throws IOException {
+    Path out = Files.createFile(home.resolve("out"));
+    Files.setPosixFilePermissions(out, PosixFilePermissions.fromString("rw-r-----"));
+
+    assertThat(cli.run("kv", "export", "-o", out.toString()).code()).isZero();
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(out)))
+        .isEqualTo("rw-r-----");
   }
 
   @Test
