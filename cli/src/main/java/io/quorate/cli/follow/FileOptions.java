@@ -23,7 +23,7 @@ final class FileOptions {
       paramLabel = "OCTAL",
       converter = Octal.class,
       description =
-          "The mode of all files, such as 600 (default: a file keeps its mode, and a new one follows the umask).")
+          "The mode of all files, such as 644 (default: a file keeps its mode, and a new one has 600).")
   void mode(@Nullable String symbolic) {
     mode = symbolic == null ? null : PosixFilePermissions.fromString(symbolic);
   }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  quorate kv pull conf --prefix web/",
       "  quorate kv pull /etc/nginx/conf.d --prefix web/ --watch -- nginx -s reload",
-      "  quorate kv pull conf --prefix shop/ --mode 600 --check 'jq empty $QUORATE_DIR/app.json'"
+      "  quorate kv pull conf --prefix shop/ --mode 640 --check 'jq empty $QUORATE_DIR/app.json'"
     })
 public final class PullCommand extends GatewayCommand {
   @Parameters(

@@ -3,6 +3,7 @@ package io.quorate.cli.follow;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.quorate.cli.FileErrors;
+import io.quorate.cli.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -65,12 +65,9 @@ final class StagedFiles {
   }
 
   private void stage(Path target, Path file, byte[] content) throws IOException {
-    boolean replaces = Files.isRegularFile(target, NOFOLLOW_LINKS);
-    // Another process could open the empty file, so it is private until its mode is set.
-    createAsIn(
-        existingParent(target), file, replaces || options.mode != null ? "rw-------" : "rw-rw-rw-");
+    createAsIn(existingParent(target), file);
     Files.write(file, content);
-    if (replaces) {
+    if (Files.isRegularFile(target, NOFOLLOW_LINKS)) {
       copyAttributes(target, file);
     }
     if (options.mode != null) {
@@ -82,11 +79,10 @@ final class StagedFiles {
    * A file inherits its group and its ACL from the directory in which it is created. This also
    * shows that the directory is writable, before any file changes.
    */
-  private static void createAsIn(Path directory, Path file, String mode) throws IOException {
+  private static void createAsIn(Path directory, Path file) throws IOException {
     Path empty = directory.resolve(PullWorkspace.NAME + "-new");
     Files.deleteIfExists(empty);
-    Files.createFile(
-        empty, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
+    var _ = PrivateFiles.create(empty);
     try {
       Files.move(empty, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {

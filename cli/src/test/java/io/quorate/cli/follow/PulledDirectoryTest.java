@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +79,14 @@ class PulledDirectoryTest {
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(() -> pull("a", "2")).hasMessageContaining("prefix q/");
     }
+  }
+
+  @Test
+  void aNewFileIsPrivate() throws IOException {
+    pull("password", "1");
+    assertThat(
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve("password"))))
+        .isEqualTo("rw-------");
   }
 
   @ParameterizedTest
