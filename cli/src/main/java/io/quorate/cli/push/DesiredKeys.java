@@ -12,6 +12,7 @@ import io.quorate.proto.op.Limits;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The keys and values that a prefix is to have. They are in memory, so that a push writes exactly
@@ -22,18 +23,18 @@ final class DesiredKeys {
   private static final long MAX_BYTES = Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 4);
 
   private final String prefix;
-  private final NamePatterns excluded;
+  private final Predicate<String> excluded;
   private final Map<ByteString, byte[]> values = new HashMap<>();
   private long bytes;
 
-  DesiredKeys(String prefix, NamePatterns excluded) {
+  DesiredKeys(String prefix, Predicate<String> excluded) {
     this.prefix = prefix;
     this.excluded = excluded;
   }
 
   /** Adds a key, unless it is excluded. Errors begin with {@code place}. */
   void add(String place, String name, byte[] value) {
-    if (excluded.matches(name)) {
+    if (excluded.test(name)) {
       return;
     }
     ByteString key = ByteString.copyFromUtf8(prefix + name);
@@ -83,6 +84,6 @@ final class DesiredKeys {
   }
 
   boolean excludes(KeyValue stored) {
-    return excluded.matches(stored.keyText().substring(prefix.length()));
+    return excluded.test(stored.keyText().substring(prefix.length()));
   }
 }

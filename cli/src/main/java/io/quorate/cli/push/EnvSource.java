@@ -26,8 +26,8 @@ final class EnvSource {
     return read(file, text, dialect, setting -> {});
   }
 
-  /** Reads a file literally, and warns of each value that another dialect reads differently. */
-  static SourceNode parseAndCompare(String file, String text, Consumer<String> warnings) {
+  /** Reads a file literally, and reports each value that another dialect reads differently. */
+  static SourceNode parseAndCompare(String file, String text, Consumer<String> errors) {
     return read(
         file,
         text,
@@ -39,11 +39,21 @@ final class EnvSource {
                   .map(EnvDialect::toString)
                   .toList();
           if (!others.isEmpty()) {
-            warnings.accept(
-                "%s: %s is read literally, but has another value with --dialect %s; name the file's reader, or give --dialect literal"
-                    .formatted(setting.line(), setting.name(), String.join(" or ", others)));
+            errors.accept(
+                "%s: %s is ambiguous, because %s would not read it literally; %sname the file's reader with --dialect compose, node or python, or give --dialect literal"
+                    .formatted(
+                        setting.line(),
+                        setting.name(),
+                        String.join(" and ", others),
+                        isSafeInSingleQuotes(setting) ? "put its text in single quotes, or " : ""));
           }
         });
+  }
+
+  private static boolean isSafeInSingleQuotes(EnvSetting setting) {
+    EnvSetting quoted = new EnvSetting(setting.line(), setting.name(), 0, setting.value());
+    return Stream.of(EnvDialect.values())
+        .allMatch(dialect -> agrees(dialect, "'" + setting.value() + "'", quoted));
   }
 
   private static SourceNode read(

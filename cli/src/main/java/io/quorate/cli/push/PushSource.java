@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,6 @@ final class PushSource {
   private static final int MAX_FILE_BYTES = 8 << 20;
   private static final int MAX_SHOWN_FILES = 5;
   private static final String DOTNET_SETTINGS = "appsettings*.json";
-  private static final String INVALID = "invalid files; nothing was changed:\n  ";
 
   @Parameters(
       paramLabel = "DIR|FILE",
@@ -53,7 +53,7 @@ final class PushSource {
       names = "--dialect",
       paramLabel = "READER",
       description =
-          "Read a .env FILE as compose, node or python does (default: literal, with a warning where they differ).")
+          "Read a .env FILE as compose, node or python does (default: fail where they differ), or as literal text.")
   @Nullable EnvDialect dialect;
 
   @Option(
@@ -98,16 +98,22 @@ final class PushSource {
     } catch (CliException e) {
       throw e.exitCode() == ExitCode.USAGE
           ? e
-          : new CliException(e.exitCode(), INVALID + e.getMessage(), e);
+          : invalid(e.exitCode(), Stream.of(String.valueOf(e.getMessage())));
     }
     if (!errors.isEmpty()) {
-      throw CliException.error(
-          INVALID
-              + errors.stream().limit(MAX_ERRORS).collect(Collectors.joining("\n  "))
-              + (errors.size() > MAX_ERRORS ? "\n  and more" : ""));
+      throw invalid(
+          ExitCode.ERROR,
+          Stream.concat(
+              errors.stream().limit(MAX_ERRORS),
+              errors.size() > MAX_ERRORS ? Stream.of("and more") : Stream.empty()));
     }
     schemas.forEach(SchemaCheck::requireUsed);
     return keys;
+  }
+
+  private static CliException invalid(int exitCode, Stream<String> errors) {
+    return new CliException(exitCode, "invalid files; nothing was changed:")
+        .followedBy(errors.map("  "::concat).toList());
   }
 
   private DesiredKeys directory(Path root, String prefix, Shell shell) throws IOException {
@@ -119,9 +125,16 @@ final class PushSource {
         new NamePatterns(
             Stream.concat(NamePatterns.IGNORED.stream(), exclusions.stream()).toList());
     NamePatterns raw = new NamePatterns(rawNames);
-    DesiredKeys keys = new DesiredKeys(prefix, excluded);
     int converted = 0;
-    Map<String, Path> files = SourceDirectory.list(root, excluded);
+    SourceDirectory listing = SourceDirectory.list(root, excluded);
+    Map<String, Path> files = listing.files();
+    Set<String> ignored = listing.ignored();
+    DesiredKeys keys = new DesiredKeys(prefix, listing::leavesOut);
+    if (!ignored.isEmpty()) {
+      shell.say(
+          "note: skipped %s that git ignores: %s"
+              .formatted(Units.count(ignored.size(), "file"), firstOf(ignored)));
+    }
     warnOfEnvFiles(files.keySet(), shell);
     for (Map.Entry<String, Path> entry : files.entrySet()) {
       String file = entry.getValue().toString();
@@ -160,10 +173,14 @@ final class PushSource {
     if (!found.isEmpty()) {
       shell.say(
           "warning: .env files often have secrets, and this push includes "
-              + found.stream().limit(MAX_SHOWN_FILES).collect(Collectors.joining(", "))
-              + (found.size() > MAX_SHOWN_FILES ? " and more" : "")
+              + firstOf(found)
               + "; --exclude GLOB skips files");
     }
+  }
+
+  private static String firstOf(Collection<String> names) {
+    return names.stream().limit(MAX_SHOWN_FILES).collect(Collectors.joining(", "))
+        + (names.size() > MAX_SHOWN_FILES ? " and more" : "");
   }
 
   /** Returns the value for a file of a directory. */
@@ -205,10 +222,10 @@ final class PushSource {
           file + " is larger than " + Units.bytes(MAX_FILE_BYTES) + "; use `quorate kv import`");
     }
     SourceNode root =
-        new SettingsParser(file, shell::say)
+        new SettingsParser(file, shell::say, errors::add)
             .parse(TextFile.decode(file + ", ", bytes), its, dialect);
     validate(root, its, String.valueOf(path.getFileName()), true);
-    DesiredKeys keys = new DesiredKeys(prefix, new NamePatterns(exclusions));
+    DesiredKeys keys = new DesiredKeys(prefix, new NamePatterns(exclusions)::matches);
     flatten(root, "", keys);
     return keys;
   }

@@ -8,18 +8,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a file whose settings become keys. The application's own parser never sees that file, so
- * this one warns where they may disagree. Single-use.
+ * this one warns or fails where they may disagree. Single-use.
  */
 final class SettingsParser {
   private static final int MAX_WARNINGS = 50;
 
   private final String file;
   private final Consumer<String> log;
+  private final Consumer<String> errors;
   private int warnings;
 
-  SettingsParser(String file, Consumer<String> log) {
+  SettingsParser(String file, Consumer<String> log, Consumer<String> errors) {
     this.file = file;
     this.log = log;
+    this.errors = errors;
   }
 
   SourceNode parse(String text, SourceFormat format, @Nullable EnvDialect dialect)
@@ -37,7 +39,7 @@ final class SettingsParser {
           }
           case ENV ->
               dialect == null
-                  ? EnvSource.parseAndCompare(file, text, this::warn)
+                  ? EnvSource.parseAndCompare(file, text, errors)
                   : EnvSource.parse(file, text, dialect);
         };
     if (!root.json().isObject()) {

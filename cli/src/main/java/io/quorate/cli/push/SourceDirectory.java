@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Lists the files of a directory. It follows symbolic links only within the directory, so that a
@@ -33,26 +34,57 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
   private final Path realRoot;
   private final NamePatterns excluded;
   private final Map<String, Path> files = new TreeMap<>();
+  private final GitIgnore git;
+  private final Set<String> ignored = new TreeSet<>();
   private int entries;
 
   private SourceDirectory(Path root, NamePatterns excluded) throws IOException {
     this.root = root;
     this.realRoot = root.toRealPath();
     this.excluded = excluded;
+    this.git = new GitIgnore(realRoot);
   }
 
-  /** Returns the files by their relative names, in Unicode's form NFC. */
-  static Map<String, Path> list(Path root, NamePatterns excluded) throws IOException {
+  static SourceDirectory list(Path root, NamePatterns excluded) throws IOException {
     SourceDirectory directory = new SourceDirectory(root, excluded);
     Files.walkFileTree(root, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, directory);
-    return directory.files;
+    return directory;
+  }
+
+  /** The files by their relative names, in Unicode's form NFC. */
+  Map<String, Path> files() {
+    return files;
+  }
+
+  /** The names of the further files, which git ignores. */
+  Set<String> ignored() {
+    return ignored;
+  }
+
+  /** Whether a name is excluded, or is that of an ignored file or below an ignored directory. */
+  boolean leavesOut(String name) {
+    int slash = name.lastIndexOf('/');
+    return excluded.matches(name)
+        || ignored.contains(name)
+        || (slash > 0 && leavesOut(name.substring(0, slash)));
+  }
+
+  private boolean skips(Path entry) throws IOException {
+    if (excluded.matches(name(entry))) {
+      return true;
+    }
+    boolean isIgnored = git.ignores(entry);
+    if (isIgnored) {
+      ignored.add(name(entry));
+    }
+    return isIgnored;
   }
 
   @Override
   public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
       throws IOException {
     if (!directory.equals(root)) {
-      if (excluded.matches(name(directory))) {
+      if (skips(directory)) {
         return FileVisitResult.SKIP_SUBTREE;
       }
       check(directory);
@@ -63,7 +95,7 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
     String name = name(file);
-    if (excluded.matches(name)) {
+    if (skips(file)) {
       return FileVisitResult.CONTINUE;
     }
     if (!attributes.isRegularFile()) {
@@ -82,7 +114,7 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
 
   @Override
   public FileVisitResult visitFileFailed(Path file, IOException error) throws IOException {
-    if (!file.equals(root) && excluded.matches(name(file))) {
+    if (!file.equals(root) && skips(file)) {
       return FileVisitResult.CONTINUE;
     }
     if (error instanceof FileSystemLoopException) {

@@ -76,18 +76,26 @@ class FileDialectsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "${secret}, ${secret}, compose or python",
-    "$secret, $secret, compose",
-    "`secret #4`, `secret, node",
-    "secret#4, secret#4, node"
+    "${secret}, compose and python, false",
+    "$secret, compose, true",
+    "`secret #4`, node, true",
+    "secret#4, node, true"
   })
-  void withoutADialectADisputedValueIsLiteralAndGetsAWarning(
-      String spelled, String value, String others) throws IOException {
-    assertThat(read(file(".env", "A=\"5 $\\n\" # c\nV=" + spelled))).containsEntry("V", value);
-    assertThat(log.toString(UTF_8))
-        .hasLineCount(1)
-        .contains("warning: ", "line 2: V ", "--dialect " + others + ";")
-        .doesNotContain("secret");
+  void withoutADialectADisputedValueFails(String spelled, String others, boolean quotesHelp)
+      throws IOException {
+    Path file = file(".env", "A=\"5 $\\n\" # c\nV=" + spelled);
+
+    assertThatThrownBy(() -> read(file))
+        .message()
+        .hasLineCount(2)
+        .contains("line 2: V ", "because " + others + " would", "--dialect")
+        .doesNotContain("secret")
+        .matches(message -> message.contains("single quotes") == quotesHelp);
+  }
+
+  @Test
+  void singleQuotesNeedNoDialect() throws IOException {
+    assertThat(read(file(".env", "V='$secret#4'"))).containsEntry("V", "$secret#4");
   }
 
   @ParameterizedTest
@@ -99,7 +107,7 @@ class FileDialectsTest {
   }
 
   @Test
-  void expansionsAndWarningsAreBounded() throws IOException {
+  void expansionsAndErrorsAreBounded() throws IOException {
     Path doubling =
         file(
             ".env",
@@ -108,8 +116,7 @@ class FileDialectsTest {
                 .collect(Collectors.joining("\n", "V0=x\n", "")));
     assertThatThrownBy(() -> read(doubling, "--dialect=python"))
         .hasMessageContaining("too much text");
-    read(doubling);
-    assertThat(log.toString(UTF_8)).hasLineCount(51).contains("more such lines");
+    assertThatThrownBy(() -> read(doubling)).message().hasLineCount(52).endsWith("and more");
   }
 
   @Test

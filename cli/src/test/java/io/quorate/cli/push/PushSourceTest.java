@@ -87,7 +87,8 @@ class PushSourceTest {
             read(
                 file(
                     ".env",
-                    "# c\nexport A=pa#ss # c\n\nB='$A\n\\n'\nC = \"a\\\"\\n\" # c\nD=C:\\new\nE=")))
+                    "# c\nexport A=pa#ss # c\n\nB='$A\n\\n'\nC = \"a\\\"\\n\" # c\nD=C:\\new\nE="),
+                "--dialect=literal"))
         .isEqualTo(Map.of("A", "pa#ss", "B", "$A\n\\n", "C", "a\"\n", "D", "C:\\new", "E", ""));
   }
 
@@ -201,7 +202,7 @@ class PushSourceTest {
     assertThatThrownBy(() -> read(file("a.properties", "A = " + path)))
         .hasMessageContaining("backslash twice");
     String doubled = path.replace("\\", "\\\\");
-    assertThat(read(file(".env", "A='" + path + "'\nB=\"" + doubled + "\"")))
+    assertThat(read(file(".env", "A='" + path + "'\nB=\"" + doubled + "\""), "--dialect=literal"))
         .isEqualTo(Map.of("A", path, "B", path));
     assertThat(read(file("a.properties", "A=" + doubled + "\\u00f6\nB:\\tPlan B:\\nx")))
         .isEqualTo(Map.of("A", path + "ö", "B", "\tPlan B:\nx"));
