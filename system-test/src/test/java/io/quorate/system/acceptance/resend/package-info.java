@@ -1,0 +1,2 @@
+/** What the clients do when the response to a change is lost. */
+package io.quorate.system.acceptance.resend;
