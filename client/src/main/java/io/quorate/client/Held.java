@@ -61,8 +61,8 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
   }
 
   /**
-   * Releases the lock or leadership, and revokes its lease unless the caller supplied that. A
-   * second call does nothing.
+   * Releases the lock or leadership, and revokes its lease unless the caller supplied that. Only
+   * the first call reports a loss.
    *
    * @throws QuorateException with {@link ErrorCode#LEASE_NOT_FOUND} or {@link
    *     ErrorCode#LOCK_NOT_HELD} if it was lost, so that the guarded block does not succeed; with

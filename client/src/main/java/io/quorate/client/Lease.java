@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A lease that is renewed after each third of its TTL, until it is closed or lost.
@@ -39,7 +38,6 @@ public final class Lease implements AutoCloseable {
   private volatile long aliveSinceNanos;
 
   private final StepInFlight nextRenewal = new StepInFlight();
-  private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /**
    * Starts renewing a granted lease.
@@ -141,7 +139,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes its keys. A second call does nothing.
+   * Revokes the lease, which deletes its keys. Only the first call reports a loss.
    *
    * @throws QuorateException with {@link ErrorCode#LEASE_NOT_FOUND} if the lease was lost, so that
    *     a block that relied on it does not succeed; with another code if the server did not confirm
@@ -149,13 +147,18 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (isClosed.compareAndSet(false, true)) {
+    boolean isFirst = !nextRenewal.isCancelled();
+    try {
       try {
         requireAlive();
       } finally {
         nextRenewal.cancel();
       }
       var _ = Blocking.write(leases.revoke(id));
+    } catch (QuorateException e) {
+      if (isFirst || e.code() != ErrorCode.LEASE_NOT_FOUND) {
+        throw e;
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.queue.QueueName;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,9 +25,17 @@ public final class Lock extends Held {
   public void close() {
     if (ownsLease) {
       lease().close();
-    } else if (isClosed.compareAndSet(false, true)) {
+      return;
+    }
+    boolean isFirst = !isClosed.getAndSet(true);
+    try {
       lease().requireAlive();
       calls.leave(queue, lease());
+    } catch (QuorateException e) {
+      boolean isLoss = e.code() == ErrorCode.LEASE_NOT_FOUND || e.code() == ErrorCode.LOCK_NOT_HELD;
+      if (isFirst || !isLoss) {
+        throw e;
+      }
     }
   }
 }

@@ -133,10 +133,19 @@ class LocksTest {
     Held lock = client().locks().lock("deploy", TTL);
     Held term = client().elections().campaign("s", new byte[0], TTL);
     for (Held held : List.of(lock, term)) {
-      server.thenProblem(404, "lease_not_found");
+      server.thenProblem(404, "lease_not_found").thenProblem(404, "lease_not_found");
       assertThat(RetryTest.failure(held::close).code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
       held.close();
     }
+  }
+
+  @Test
+  void aReleaseThatHasFailedCanBeRepeated() {
+    server.then(201, GRANTED).then(200, TAKEN).thenProblem(503, "unavailable").then(204, "");
+    Lock lock = client().locks().lock("deploy", TTL);
+    assertThat(RetryTest.failure(lock::close).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    lock.close();
+    assertThat(asked()).endsWith("DELETE /v1/leases/7312", "DELETE /v1/leases/7312");
   }
 
   @Test
