@@ -17,6 +17,35 @@ def test_an_invalid_token_is_not_quoted(scripted):
     assert "secret" not in str(raised.value)
 
 
+def test_the_token_of_the_environment_goes_only_to_its_gateways(scripted, monkeypatch):
+    own, other = scripted(reply(1)), scripted()
+    monkeypatch.setenv("QUORATE_URL", f"{own.url}/")
+    monkeypatch.setenv("QUORATE_TOKEN", "key")
+    with pytest.raises(ValueError, match="is for QUORATE_URL"):
+        quorate.Client([own.url, other.url])
+    assert quorate.Client(own.url, timeout=PATIENCE).increment("n") == 1
+
+
+@pytest.mark.parametrize("name", ["QUORATE_TOKEN", "QUORATE_TENANT"])
+def test_an_empty_variable_selects_no_default(scripted, monkeypatch, name):
+    monkeypatch.setenv("QUORATE_ISSUER_TOKEN_FILE", "token")
+    monkeypatch.setenv(name, "")
+    with pytest.raises(ValueError, match=f"{name} is empty"):
+        quorate.Client(scripted().url)
+
+
+def test_a_token_must_be_of_the_named_tenant(scripted, monkeypatch):
+    gateway = scripted(*[reply({"tenant": "production"})] * 2, reply(1))
+    monkeypatch.setenv("QUORATE_URL", gateway.url)
+    monkeypatch.setenv("QUORATE_TOKEN", "key")
+    monkeypatch.setenv("QUORATE_TENANT", "staging")
+    with pytest.raises(quorate.PermissionDeniedError, match="production, not for staging"):
+        quorate.Client(timeout=PATIENCE).increment("n")
+    client = quorate.Client(tenant="production", timeout=PATIENCE)
+    assert client.increment("n") == client.increment("n") == 1
+    assert [request.command for request in gateway.requests] == ["GET", "GET", "POST", "POST"]
+
+
 def test_a_rejected_certificate_is_not_retried(scripted, tls, monkeypatch):
     monkeypatch.setattr("time.sleep", lambda _: pytest.fail("the call was retried"))
     with pytest.raises(quorate.UnavailableError, match="certificate of https://"):
@@ -54,7 +83,8 @@ def test_a_directory_is_no_launcher(tmp_path, monkeypatch):
 
 
 def test_a_wrong_path_is_no_empty_store(quorate_tenant):
-    with quorate.Client(quorate_tenant.url + "/v1", timeout=PATIENCE) as client:
+    url = quorate_tenant.url + "/v1"
+    with quorate.Client(url, quorate_tenant.token, timeout=PATIENCE) as client:
         for call in (client.get, client.delete):
             with pytest.raises(quorate.QuorateError, match="check the gateway's URL"):
                 call("a")

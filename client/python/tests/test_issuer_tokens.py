@@ -171,8 +171,9 @@ def test_an_unusable_file_is_named_and_not_quoted(pod, content):
 
 def test_an_argument_wins_over_the_token_variable_which_wins_over_the_file(pod, monkeypatch):
     monkeypatch.setenv("QUORATE_TOKEN", "key")
-    monkeypatch.setenv("QUORATE_TENANT", "shop")
     for arguments in ({}, {"issuer_token_file": pod.file}):
+        if arguments:
+            monkeypatch.setenv("QUORATE_TENANT", "shop")
         with pod.kind(timeout=PATIENCE, **arguments) as client:
             client.increment("n")
     assert pod.bearers == ["key", "access-first"]

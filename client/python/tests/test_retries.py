@@ -7,6 +7,8 @@ from fakes import PATIENCE, drop, eventually, problem, reply, silence, stream
 
 import quorate
 from quorate._blocking.connections import BlockingRoundTrip
+from quorate._blocking.runtime import run
+from quorate._request import Request
 
 
 @pytest.mark.parametrize(
@@ -42,6 +44,13 @@ def test_a_rejected_retry_leaves_the_outcome_unknown(scripted, rejection):
     error = pickle.loads(pickle.dumps(raised.value))
     assert error.outcome_unknown
     assert error.idempotency_key == gateway.requests[0].headers["Idempotency-Key"]
+
+
+def test_a_write_without_an_idempotency_key_is_resent_only_until_it_may_be_applied(scripted):
+    gateway = scripted(problem(503, "unavailable"), drop, reply(1))
+    with gateway.client() as client, pytest.raises(quorate.OutcomeUnknownError):
+        run(client._transport.call(Request("PUT", "/v1/kv/k"), lambda _: None))
+    assert len(gateway.requests) == 2
 
 
 def test_a_deduplicated_error_settles_the_outcome(scripted):

@@ -31,6 +31,9 @@ class Gateways:
     def __len__(self) -> int:
         return len(self._urls)
 
+    def are_among(self, urls: Sequence[str]) -> bool:
+        return set(self._urls) <= _valid(urls)
+
     def failed(self, url: str) -> None:
         """Changes to the next gateway, unless another call has already done so."""
         if self.current == url:
@@ -72,15 +75,20 @@ class Gateways:
 @contextmanager
 def forbidden(urls: Sequence[str]) -> Iterator[None]:
     """Keeps all clients of this process from these gateways, for the pytest plugin."""
-    valid = set()
-    for url in urls:
-        with suppress(ValueError):  # No client can have an invalid URL.
-            valid.add(_validated(url))
+    valid = _valid(urls)
     _forbidden.append(valid)
     try:
         yield
     finally:
         _forbidden.remove(valid)
+
+
+def _valid(urls: Sequence[str]) -> set[str]:
+    valid = set()
+    for url in urls:
+        with suppress(ValueError):  # No client can have an invalid URL.
+            valid.add(_validated(url))
+    return valid
 
 
 def _validated(text: str) -> str:

@@ -68,10 +68,11 @@ class BaseLock(BaseLease):
                 "wait": to_duration(poll, "wait"),
                 "keep": left > poll,
             }
+            request = Request(
+                "POST", self._path(), query, value, poll_seconds=poll, is_harmless=True
+            )
             try:
-                return await self._transport.call(
-                    Request("POST", self._path(), query, value, poll_seconds=poll), _holder
-                )
+                return await self._transport.call(request, _holder)
             except LockHeldError:
                 if left <= poll:
                     raise

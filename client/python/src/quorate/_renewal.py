@@ -132,7 +132,7 @@ class Renewal:
         sent = now()
         transport = replace(self._transport, timeout=timeout)
         ttl_ms = await transport.call(
-            Request("PUT", self._path), lambda reply: int(reply.json()["ttl_ms"])
+            Request("PUT", self._path, is_harmless=True), lambda reply: int(reply.json()["ttl_ms"])
         )
         self._deadline = sent + ttl_ms / 1000
         if self.verify:

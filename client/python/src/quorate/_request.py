@@ -14,7 +14,7 @@ _CONNECT_SECONDS = 3.0
 
 @dataclass(frozen=True)
 class Request:
-    """A request that can be sent again. It needs an idempotency key unless that is harmless."""
+    """A request, and what a second attempt of it would do."""
 
     method: str
     path: str
@@ -24,6 +24,13 @@ class Request:
     idempotency_key: str | None = None
     poll_seconds: float = 0
     """How long the server may hold the request, in addition to the timeout."""
+    is_harmless: bool = False
+    """Whether a resend without an idempotency key can't undo another client's change."""
+
+    @property
+    def may_be_resent(self) -> bool:
+        """Whether it may be sent again after an attempt that may have been applied."""
+        return self.method == "GET" or self.idempotency_key is not None or self.is_harmless
 
     def build(self, url: str, token: str | None, seconds: float) -> httpx.Request:
         headers = {"User-Agent": "quorate-python", **self.headers}

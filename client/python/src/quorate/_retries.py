@@ -29,7 +29,7 @@ def is_conclusive(error: QuorateError) -> bool:
     )
 
 
-def unknown_outcome(last: QuorateError, idempotency_key: str) -> OutcomeUnknownError:
+def unknown_outcome(last: QuorateError, idempotency_key: str | None) -> OutcomeUnknownError:
     error = OutcomeUnknownError(
         "outcome_unknown", f"the write may have been applied: {last.detail}"
     )

@@ -39,7 +39,6 @@ class Session[R: Runtime]:
         urls = os.environ.get("QUORATE_URL", "") if url is None else url
         if not urls:
             raise ValueError("no gateway: pass url, or set QUORATE_URL")
-        credentials = select_credentials(token, issuer_token_file, tenant)
         require_seconds("timeout", timeout)
         if not 0 < timeout < math.inf:
             raise ValueError(f"timeout must be a positive number of seconds, not {timeout}")
@@ -47,6 +46,7 @@ class Session[R: Runtime]:
             urls.split(",") if isinstance(urls, str) else urls,
             ca or os.environ.get("QUORATE_CA") or None,
         )
+        credentials = select_credentials(token, issuer_token_file, tenant, gateways)
         self.runtime = new_runtime(gateways)
         self.transport = Transport(gateways, self.runtime, credentials, timeout)
         self._is_closing = False

@@ -89,7 +89,7 @@ class TokenExchange:
     async def _exchange(self, transport: Transport) -> str:
         subject = self._read()
         body = {"grant_type": _GRANT_TYPE, "tenant": self._tenant, "subject_token": subject}
-        request = Request("POST", "/v1/auth/token", body=body)
+        request = Request("POST", "/v1/auth/token", body=body, is_harmless=True)
         sent = now()
         try:
             text, seconds = await replace(transport, credentials=None).call(request, _issued)

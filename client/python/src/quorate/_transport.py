@@ -100,6 +100,8 @@ class Transport:
                     has_waited = request.poll_seconds > 0 and error.code == "token_expired"
                     may_pass = has_new_token and not has_waited
                     delay = 0
+                if unknown and not request.may_be_resent:
+                    raise unknown_outcome(error, None) from error
                 if may_pass and time.monotonic() + delay < last_start:
                     await self.runtime.sleep(delay)
                     # A process that was paused must not write long after its deadline.
