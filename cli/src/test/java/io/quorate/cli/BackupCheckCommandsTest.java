@@ -45,9 +45,16 @@ final class BackupCheckCommandsTest {
   }
 
   @Test
-  void verifyKeepsItsReleasedExitCode() {
+  void verifyExitsLikeAFailedTestForDamage() {
     gateway.refuseStaff("POST /admin/v1/backups/b:verify", ErrorCode.BACKUP_DAMAGED);
-    assertThat(cli.run("backup", "verify", "b").code()).isEqualTo(ExitCode.ERROR);
+    assertThat(cli.run("backup", "verify", "b").code()).isEqualTo(ExitCode.CONFLICT);
+  }
+
+  @Test
+  void verifyHasAnotherExitCodeIfItCannotReadTheStore() {
+    gateway.refuseStaff("POST /admin/v1/backups/b:verify", ErrorCode.BACKUP_STORE_FAILED);
+
+    assertThat(cli.run("backup", "verify", "b").code()).isNotIn(ExitCode.OK, ExitCode.CONFLICT);
   }
 
   @Test

@@ -38,6 +38,7 @@ final class BackupCheckCommands {
   @Command(
       name = "verify",
       header = "Read all of a backup and compare it with its checksums.",
+      description = "The exit code is 6 if the backup is damaged.",
       footer = {
         "  quorate backup verify acme-20261231-3f9a1c-12",
         "  quorate backup verify acme-20261231-3f9a1c-12 --directory /backups --key-file backup.key"
@@ -51,9 +52,13 @@ final class BackupCheckCommands {
     @Override
     public Integer call() {
       timeoutAtLeast(TIMEOUT_SECONDS);
-      print(
-          store.readOrCall(stored -> stored.verify(backup), this, new VerifyBackup(backup)),
-          BackupCheckCommands::intact);
+      try {
+        print(
+            store.readOrCall(stored -> stored.verify(backup), this, new VerifyBackup(backup)),
+            BackupCheckCommands::intact);
+      } catch (QuorateException e) {
+        throw BackupTransfer.withExitCode(e);
+      }
       return ExitCode.OK;
     }
   }

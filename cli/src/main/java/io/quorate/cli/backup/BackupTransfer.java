@@ -90,7 +90,7 @@ public final class BackupTransfer {
   }
 
   /** Damage has the exit code that it has from a test and from the status. */
-  private static RuntimeException withExitCode(QuorateException failure) {
+  static RuntimeException withExitCode(QuorateException failure) {
     return failure.code() == ErrorCode.BACKUP_DAMAGED
         ? new CliException(
             ExitCode.CONFLICT, failure.code().code() + ": " + failure.detail(), failure)
