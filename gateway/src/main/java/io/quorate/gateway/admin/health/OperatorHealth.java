@@ -61,7 +61,8 @@ public final class OperatorHealth implements RouteModule {
               .onComplete(view ->
                   own.runOnContext(here -> {
                     if (view.succeeded()) {
-                      JsonResponse.send(context, 200, ActionRoutes.json(view.result().health()));
+                      JsonResponse.send(
+                          context, 200, ActionRoutes.json(PublicHealth.of(view.result().health())));
                     } else {
                       context.fail(view.cause());
                     }

@@ -2,6 +2,8 @@ package io.quorate.gateway.admin.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.admin.Finding;
+import io.quorate.client.admin.Health;
 import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.RoutedServer;
 import io.quorate.gateway.fake.TestCatalogs;
@@ -14,6 +16,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Clock;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Who can't sign in, since the catalog has no quorum, sees why. */
@@ -34,6 +37,16 @@ final class OperatorHealthTest {
     } finally {
       vertx.close().toCompletionStage().toCompletableFuture().join();
     }
+  }
+
+  @Test
+  void aFindingThatIsNotKnownToBeAboutServersShowsOnlyItsCode() {
+    Finding lost = new Finding("error", "a_later_code", "tenant/acme", "of acme", "restore acme");
+
+    Health shown = PublicHealth.of(new Health("degraded", "", List.of(lost), List.of(lost)));
+
+    assertThat(shown.findings()).extracting(Finding::code).containsExactly("a_later_code");
+    assertThat(shown.toString()).doesNotContain("acme");
   }
 
   private static HttpResponse<String> get(HttpServer server) throws Exception {

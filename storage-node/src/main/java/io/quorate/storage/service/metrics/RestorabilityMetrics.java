@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Meters of what can be restored, from the last survey of the backup store. Only the leader of
- * {@code meta} has series for tenants. One thread updates them, and any may scrape.
+ * {@code meta} has series for tenants, by id, because the port has no authentication. One thread
+ * updates them, and any may scrape.
  */
 public final class RestorabilityMetrics {
   /** Bounds the series. The cluster itself comes first. */
@@ -110,7 +111,10 @@ public final class RestorabilityMetrics {
             .flatMap(found -> found.tenants().stream())
             .filter(times -> times.backupId() != null)
             .limit(MAX_TENANTS)
-            .collect(Collectors.toMap(times -> Tags.of("tenant", times.tenant()), times -> times));
+            .collect(
+                Collectors.toMap(
+                    times -> Tags.of("tenant_id", Integer.toString(times.tenantId())),
+                    times -> times));
     for (Family family : families) {
       // Existing meters stay: a scrape fails if it meets both a meter and its replacement.
       family
