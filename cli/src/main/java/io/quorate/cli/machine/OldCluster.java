@@ -23,7 +23,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,15 +33,13 @@ import java.util.regex.Pattern;
  * @param archiveIntervalMs of the old cluster, as far as it is known
  */
 record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
-  /** How late a running cluster's next file in the store may be. */
-  private static final long DELAY_MS = 20_000;
-
   private static final int PROBE_THREADS = 64;
   private static final Pattern PART = Pattern.compile("[^-]+-(.+)-\\d{12,}\\D.*");
 
-  /** Reads the store again. */
+  /** Asks through the store whether clusters run. */
   interface Store {
-    StoreSummary read() throws IOException, InterruptedException;
+    boolean anyRuns(Set<String> clusterIds, long archiveIntervalMs)
+        throws IOException, InterruptedException;
   }
 
   /** Fails unless these clusters, and all that takeovers connect with them, have stopped. */
@@ -64,14 +61,9 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
       }
     }
     requireSilent(addresses);
-    long waitMs = lineage.stream().mapToLong(id -> waitMs(id, before)).max().orElse(0);
-    if (waitMs > 0) {
-      shell.say(
-          "Checking for %s seconds that the old cluster does not write to the store..."
-              .formatted(waitMs / 1_000 + 1));
-      TimeUnit.MILLISECONDS.sleep(waitMs);
-      StoreSummary after = store.read();
-      if (lineage.stream().anyMatch(id -> lastWriteMs(id, after) != lastWriteMs(id, before))) {
+    if (!lineage.isEmpty()) {
+      shell.say("Checking for about a minute that the old cluster does not write to the store...");
+      if (store.anyRuns(lineage, archiveIntervalMs)) {
         throw stillRuns("it writes to the backup store");
       }
     }
@@ -132,7 +124,7 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
     if (servers.unknownKeyId() != null) {
       throw CliException.conflict(
           ("the recovery file is out of date: cluster %s has used the backup key %s, which the file lacks. Use the newest recovery file."
-                  + " If that is lost, name an earlier --backup. For a real rebuild, also erase all old machines, and delete %s/%1$s.servers in the store")
+                  + " If that is lost, name an earlier --backup. For a real rebuild, also erase all old machines, and delete %s/%1$s.servers* in the store")
               .formatted(clusterId, servers.unknownKeyId(), Takeovers.DIRECTORY));
     }
   }
@@ -153,22 +145,6 @@ record OldCluster(Shell shell, RecoveryFile file, long archiveIntervalMs) {
     shell.say(
         "warning: the store has no list of the servers of cluster %s, so it may be of a release that a takeover does not stop. Make sure that none of its machines starts again%s."
             .formatted(clusterId, nodes.isEmpty() ? "" : ", such as " + String.join(", ", nodes)));
-  }
-
-  /** A heartbeat that looks old proves nothing, because a new machine's clock may be wrong. */
-  long waitMs(String clusterId, StoreSummary store) {
-    if (store.servers().containsKey(clusterId)) {
-      return Takeovers.SILENCE.toMillis();
-    }
-    long periodMs = DELAY_MS + archiveIntervalMs;
-    return Math.min(
-        periodMs, lastWriteMs(clusterId, store) + periodMs - System.currentTimeMillis());
-  }
-
-  /** A cluster without a heartbeat shows only in its archive. */
-  private static long lastWriteMs(String clusterId, StoreSummary store) {
-    StoreSummary.Servers servers = store.servers().get(clusterId);
-    return servers != null ? servers.atMs() : store.archivedUntilMs().getOrDefault(clusterId, 0L);
   }
 
   private static CliException stillRuns(String evidence) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The checks of a machine before its servers start. Each failure says what to do. */
@@ -170,8 +171,26 @@ record Preflight(Shell shell, MachineFiles files) {
                 .formatted(USER, directory));
   }
 
-  /** Reads the store with the node's configuration, user and variables. */
   StoreSummary readStore(SharedConfiguration shared) throws IOException, InterruptedException {
+    return ApiJson.MAPPER.readValue(
+        ProgramRun.of(storeCommand(shared), ProgramRun.TIMEOUT)
+            .orFail("the node could not read the backup store"),
+        StoreSummary.class);
+  }
+
+  /** Waits until one of these clusters shows in the store that it runs, or all have stopped. */
+  boolean anyRuns(SharedConfiguration shared, Set<String> clusterIds, long archiveIntervalMs)
+      throws IOException, InterruptedException {
+    ProcessBuilder command = storeCommand(shared);
+    command.command().add(Long.toString(archiveIntervalMs));
+    command.command().addAll(clusterIds);
+    return !ProgramRun.of(command, ProgramRun.TIMEOUT.plusMillis(archiveIntervalMs))
+        .orFail("the node could not check in the backup store whether the old cluster runs")
+        .isEmpty();
+  }
+
+  /** Uses the store with the node's configuration, user and variables. */
+  private ProcessBuilder storeCommand(SharedConfiguration shared) {
     Path jar =
         Path.of(
                 System.getProperty("quorate.lib", ""),
@@ -195,9 +214,7 @@ record Preflight(Shell shell, MachineFiles files) {
         .keySet()
         .removeIf(name -> name.startsWith("AWS_") || name.startsWith("QUORATE_"));
     command.environment().putAll(shared.getEnvironmentMap());
-    return ApiJson.MAPPER.readValue(
-        ProgramRun.of(command).orFail("the node could not read the backup store"),
-        StoreSummary.class);
+    return command;
   }
 
   static boolean hasStore(SharedConfiguration shared) {

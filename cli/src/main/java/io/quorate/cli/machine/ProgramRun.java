@@ -7,18 +7,19 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /** The outcome of another program, such as {@code systemctl}. */
 record ProgramRun(boolean succeeded, String output, String errors) {
-  private static final long TIMEOUT_SECONDS = 150;
+  static final Duration TIMEOUT = Duration.ofSeconds(150);
 
   static ProgramRun of(String... command) throws IOException, InterruptedException {
-    return of(new ProcessBuilder(command));
+    return of(new ProcessBuilder(command), TIMEOUT);
   }
 
   /** A program that is not installed has failed. */
-  static ProgramRun of(ProcessBuilder command) throws IOException, InterruptedException {
+  static ProgramRun of(ProcessBuilder command, Duration timeout)
+      throws IOException, InterruptedException {
     Path out = Files.createTempFile("quorate-", ".out");
     Path err = Files.createTempFile("quorate-", ".err");
     try {
@@ -29,10 +30,11 @@ record ProgramRun(boolean succeeded, String output, String errors) {
               .redirectOutput(out.toFile())
               .redirectError(err.toFile())
               .start();
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(timeout)) {
         process.descendants().forEach(ProcessHandle::destroy);
         process.destroy();
-        return new ProgramRun(false, "", "it has not ended within " + TIMEOUT_SECONDS + " seconds");
+        return new ProgramRun(
+            false, "", "it has not ended within " + timeout.toSeconds() + " seconds");
       }
       return new ProgramRun(process.exitValue() == 0, text(out), text(err));
     } catch (IOException e) {

@@ -34,7 +34,8 @@ record StoreCheck(Shell shell, MachineFiles files, Machine machine) {
       StoreSummary store = preflight.readStore(shared);
       if (!files.hasData()) {
         if (rebuild != null) {
-          rebuild.requireOldStopped(store, shared, () -> preflight.readStore(shared));
+          rebuild.requireOldStopped(
+              store, shared, (ids, intervalMs) -> preflight.anyRuns(shared, ids, intervalMs));
         } else if (store.hasBackups()) {
           throw CliException.conflict(
               "the store has backups of another cluster; choose another prefix or directory, or rebuild that cluster with --recover");

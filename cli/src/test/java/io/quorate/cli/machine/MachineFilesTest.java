@@ -12,7 +12,6 @@ import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.internal.v1.MachineReply;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.model.backup.StoreSummary;
-import io.quorate.model.backup.Takeovers;
 import io.quorate.model.certs.CertificateKind;
 import io.quorate.model.certs.MachineAuthority;
 import io.quorate.model.certs.Pem;
@@ -307,26 +306,25 @@ final class MachineFilesTest {
             Map.of(),
             List.of(),
             List.of(),
-            Map.of("rebuilt", new StoreSummary.Servers(0, List.of(), "00ff")),
+            Map.of("rebuilt", new StoreSummary.Servers(List.of(), "00ff")),
             Map.of("old", List.of("rebuilt")));
 
     assertThatThrownBy(() ->
             new Rebuild(shell, file, null, null, false, false)
-                .requireOldStopped(store, file.shared(), () -> store))
+                .requireOldStopped(store, file.shared(), (_, _) -> false))
         .hasMessageContaining("cluster rebuilt has used the backup key 00ff");
   }
 
   @Test
-  void aRebuildWaitsForTheNextHeartbeatEvenIfItsClockIsAhead() throws IOException {
+  void aRebuildAsksEvenAClusterWithoutAListOfServersWhetherItRuns() throws IOException {
     RecoveryFile file =
         RecoveryFile.read(Files.writeString(root.resolve("recovery"), RECOVERY_FILE));
-    long anHourAgoMs = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
-    var servers = Map.of("old", new StoreSummary.Servers(anHourAgoMs, List.of(), null));
-    StoreSummary store =
-        new StoreSummary(List.of(), true, Map.of(), List.of(), List.of(), servers, Map.of());
+    StoreSummary store = new StoreSummary(List.of(), true, Map.of());
 
-    assertThat(new OldCluster(shell, file, 0).waitMs("old", store))
-        .isGreaterThan(Takeovers.HEARTBEAT_INTERVAL.toMillis());
+    assertThatThrownBy(() ->
+            new OldCluster(shell, file, 0)
+                .requireStopped(List.of("old"), store, (ids, _) -> ids.contains("old")))
+        .hasMessageContaining("the old cluster still runs: it writes to the backup store");
   }
 
   @Test

@@ -29,10 +29,9 @@ public record StoreSummary(
   /**
    * Where a cluster's servers listen.
    *
-   * @param atMs of the last heartbeat
    * @param unknownKeyId present if the list is under a key that the reader lacks; it is then empty
    */
-  public record Servers(long atMs, List<String> addresses, @Nullable String unknownKeyId) {}
+  public record Servers(List<String> addresses, @Nullable String unknownKeyId) {}
 
   /** The summary of a store with only backups and archives, all under the current key. */
   public StoreSummary(

@@ -13,17 +13,14 @@ import java.util.TreeSet;
 
 /** The rules of takeovers that nodes, gateways and {@code quorate init} share. Pure. */
 public final class Takeovers {
-  /** How often each node looks for a takeover in the backup store. */
+  /** How often each node looks for a takeover and for liveness requests in the backup store. */
   public static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   /** After this time, a replaced cluster that can use the store has archived its last write. */
   public static final Duration WINDOW = Duration.ofSeconds(15);
 
-  /** How often a running cluster renews the list of its servers. */
-  public static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
-
-  /** A cluster whose heartbeat has not changed for so long has stopped. */
-  public static final Duration SILENCE = HEARTBEAT_INTERVAL.plusSeconds(20);
+  /** A cluster that has not replied to a liveness request for so long has stopped. */
+  public static final Duration SILENCE = Duration.ofSeconds(35);
 
   /** The pattern of a cluster's id, which is safe in a file's name. */
   public static final String CLUSTER_ID = "[0-9a-z-]{1,64}";

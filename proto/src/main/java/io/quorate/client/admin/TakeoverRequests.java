@@ -9,7 +9,7 @@ public interface TakeoverRequests {
       value = "POST /admin/v1/takeovers/{cluster}:undo",
       summary = "Accept writes again, although a rebuild has replaced this cluster",
       description =
-          "For a rebuild that was a mistake or has failed. Stop its servers first, because this request does not.",
+          "For a rebuild that was a mistake or has failed. Stop its servers first, because this request does not. While the cluster checks that they have stopped, the request fails with `change_in_progress`; repeat it every few seconds.",
       status = 204)
   record UndoTakeover(
       @Schema(

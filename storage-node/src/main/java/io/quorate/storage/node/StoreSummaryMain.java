@@ -11,6 +11,7 @@ import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.archive.Segment;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.takeover.ClusterFiles;
+import io.quorate.storage.background.backup.takeover.LivenessCheck;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -25,15 +26,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Prints the {@link StoreSummary} of the node configuration in its argument. {@code quorate init}
- * and {@code join} run it with the node's user and variables.
+ * Prints the {@link StoreSummary} of the node configuration in its first argument. With an archive
+ * interval in milliseconds and cluster ids after it, prints the id of one that runs instead. {@code
+ * quorate init} and {@code join} run it with the node's user and variables.
  */
 public final class StoreSummaryMain {
   private static final int MAX_BACKUPS = 1_000;
 
   private StoreSummaryMain() {}
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws InterruptedException {
     Locale.setDefault(Locale.ROOT);
     // The log goes to System.out, but the summary must be the only output.
     PrintStream out = System.out;
@@ -41,7 +43,13 @@ public final class StoreSummaryMain {
     try {
       BackupStore store =
           new BackupStore(NodeConfigFile.read(Path.of(args[0]), System.getenv()).backup());
-      ApiJson.encode(summarize(store)).writeTo(out);
+      if (args.length == 1) {
+        ApiJson.encode(summarize(store)).writeTo(out);
+      } else {
+        new LivenessCheck(store, Long.parseLong(args[1]), Thread::sleep)
+            .firstRunning(List.of(args).subList(2, args.length))
+            .ifPresent(out::println);
+      }
       out.flush();
       System.exit(0);
     } catch (ConfigException | QuorateException | IOException e) {

@@ -161,7 +161,7 @@ final class TakeoverTest {
     files(key).write(takeover());
     var _ =
         TestCluster.eventually(
-            20_000,
+            90_000,
             "undo",
             () ->
                 operator.change(
@@ -240,7 +240,7 @@ final class TakeoverTest {
   }
 
   private String nameOfRecord() {
-    return files(key).takeoversOf(oldId).get(0).name();
+    return files(key).inboxOf(oldId).takeovers().get(0).name();
   }
 
   private List<String> findings(String nodeId) {

@@ -159,7 +159,7 @@ public final class NodeBackups {
             revertHolds,
             stopping);
     var _ = feed.subscribe(this::follow);
-    takeovers.start(store, catalog, groups, clock::nowMs);
+    takeovers.start(store, catalog, groups, clock::nowMs, () -> config.get().backup().archiveMs());
     catalog.prepareBy(
         new BackupPreparation(feed, cuts, store, monitor, () -> archiver.intervalMs() > 0));
     catalog.prepareBy((change, submit) -> previews.checkDryRun(change, clock.nowMs()));

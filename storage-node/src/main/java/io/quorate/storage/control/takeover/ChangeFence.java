@@ -3,13 +3,13 @@ package io.quorate.storage.control.takeover;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.MachineRequest.Action;
-import io.quorate.model.backup.Takeovers;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.storage.control.catalog.CatalogService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -17,11 +17,14 @@ import java.util.function.Predicate;
  * Applies the {@link Fence} to the catalog's changes. A replaced cluster still does what an
  * administrator needs to sign in, to repair its groups, and to undo the takeover. Thread-safe.
  *
- * @param mayRun whether a cluster that has replaced this one may still run
+ * @param requireStopped fails if a cluster that has replaced this one may still run
  * @param isRetired whether a backup key can no longer stop the cluster
  */
 record ChangeFence(
-    Fence fence, Predicate<String> mayRun, boolean isStoreReadOnly, Predicate<String> isRetired)
+    Fence fence,
+    Consumer<String> requireStopped,
+    boolean isStoreReadOnly,
+    Predicate<String> isRetired)
     implements CatalogService.Preparation {
   @Override
   public CompletionStage<CatalogChange> prepare(
@@ -31,10 +34,8 @@ record ChangeFence(
     if (real.getTakeover().hasReport()
         && isRetired.test(real.getTakeover().getReport().getKeyId())) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error("the takeover is under a retired backup key");
-    } else if (real.getTakeover().hasUndo() && mayRun.test(real.getTakeover().getUndo())) {
-      throw ErrorCode.CONFLICT.error(
-          "the rebuilt cluster may still run: its heartbeat in the backup store has not been seen unchanged for %s seconds. Stop its servers, check that this cluster can read the store, and repeat this a minute later"
-              .formatted(Takeovers.SILENCE.toSeconds()));
+    } else if (real.getTakeover().hasUndo()) {
+      requireStopped.accept(real.getTakeover().getUndo());
     } else if (refusal != null && !isAllowed(real)) {
       throw Refusals.of(refusal);
     } else if (isStoreReadOnly && (real.hasCreateBackup() || real.hasRestoreInPlace())) {

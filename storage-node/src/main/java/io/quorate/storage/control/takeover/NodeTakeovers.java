@@ -18,6 +18,7 @@ import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.background.backup.archive.ChangeArchive;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.takeover.ClusterFiles;
+import io.quorate.storage.background.backup.takeover.LivenessCheck;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.client.LeaderCalls;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,20 +103,42 @@ public final class NodeTakeovers {
     return fence;
   }
 
-  /** Guards the store and the catalog, and begins the first check. */
-  public void start(BackupStore store, CatalogService catalog, Groups groups, LongSupplier nowMs) {
+  /**
+   * Guards the store and the catalog, and begins the first check.
+   *
+   * @param archiveMs the configured interval, which a successor has from the recovery file
+   */
+  public void start(
+      BackupStore store,
+      CatalogService catalog,
+      Groups groups,
+      LongSupplier nowMs,
+      LongSupplier archiveMs) {
     store.guardChanges(this::requireWritable);
-    SuccessorWatch successors = new SuccessorWatch(System::nanoTime);
+    SuccessorWatch successors =
+        new SuccessorWatch(
+            id -> runs(id, store.pinned(), archiveMs.getAsLong()),
+            Thread.ofPlatform().daemon().name("takeover-check")::start,
+            System::nanoTime);
     catalog.prepareBy(
         new ChangeFence(
             fence,
-            id -> hasRecords(store) && isReplacedBy(id) && successors.mayRun(id),
+            id -> {
+              if (hasRecords(store) && isReplacedBy(id)) {
+                successors.requireStopped(id);
+              }
+            },
             isStoreReadOnly,
             keyId -> isRetired(keyId, store)));
     ClusterFiles files = new ClusterFiles(store);
-    TakeoverWatch watch = new TakeoverWatch(files, fence, successors);
     ServerHeartbeat heartbeat = new ServerHeartbeat(files, nowMs);
-    ofStore = () -> watch.finding().stream().toList();
+    TakeoverWatch watch = new TakeoverWatch(files, fence, heartbeat);
+    ofStore =
+        () ->
+            Stream.concat(
+                    watch.finding().stream(),
+                    heartbeat.finding().filter(_ -> beats(store)).stream())
+                .toList();
     var _ =
         firstCheck
             .completeOnTimeout(false, firstCheckLimit.toMillis(), TimeUnit.MILLISECONDS)
@@ -125,8 +149,19 @@ public final class NodeTakeovers {
     new RepeatedTask("checking the backup store for a takeover", () -> poll(watch, store, groups))
         .start(threads, 0, Takeovers.POLL_INTERVAL.toMillis());
     new RepeatedTask(
-            "listing the servers in the backup store", () -> beat(heartbeat, store, groups))
+            "writing the heartbeat to the backup store", () -> beat(heartbeat, store, groups))
         .start(threads, 1_000, 1_000);
+  }
+
+  /** A liveness request is all that a replaced cluster may write, so it has a store of its own. */
+  private boolean runs(String successor, BackupStore pinned, long archiveMs)
+      throws InterruptedException {
+    if (!isStoreReadOnly) {
+      pinned.guardChanges(_ -> {});
+    }
+    return new LivenessCheck(pinned, archiveMs, Thread::sleep)
+        .firstRunning(List.of(successor))
+        .isPresent();
   }
 
   private boolean isReplacedBy(String successor) {
@@ -147,22 +182,23 @@ public final class NodeTakeovers {
       firstCheck.complete(true);
     }
     save();
-    if (hasRecords(store)) {
-      watch.pollSuccessors();
-    }
     // A change of the store waits for the first check, so this must come after it.
     if (leadsMeta.test(groups)) {
       watch.reverse(undone);
     }
   }
 
+  private boolean beats(BackupStore store) {
+    return hasRecords(store) && !isStoreReadOnly && fence.refusal() == null;
+  }
+
   private void beat(ServerHeartbeat heartbeat, BackupStore store, Groups groups) {
-    if (hasRecords(store) && !isStoreReadOnly && fence.refusal() == null) {
-      feed.current()
-          .filter(FormatLevel.FLEET::isActiveIn)
-          .filter(view -> !view.getCluster().getBackupStore().getStoreId().isEmpty())
-          .ifPresent(
-              view -> groups.led(CatalogKeys.GROUP).ifPresent(meta -> heartbeat.tick(meta, view)));
+    if (beats(store)) {
+      CatalogView view = feed.tenants().view();
+      boolean hasList =
+          FormatLevel.FLEET.isActiveIn(view)
+              && !view.getCluster().getBackupStore().getStoreId().isEmpty();
+      heartbeat.tick(groups.led(CatalogKeys.GROUP).filter(_ -> hasList), view);
     }
   }
 

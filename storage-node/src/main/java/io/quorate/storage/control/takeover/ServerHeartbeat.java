@@ -2,6 +2,7 @@ package io.quorate.storage.control.takeover;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.MachineRecord;
 import io.quorate.internal.v1.ServerList;
 import io.quorate.model.backup.Takeovers;
@@ -12,66 +13,104 @@ import io.quorate.storage.cluster.catalog.CatalogRecord;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.catalog.StoredCatalog;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.platform.finding.Findings;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the addresses of the cluster's servers in the backup store, at the leader of {@code meta}.
- * It writes them when they change, and otherwise as a heartbeat. For one thread, which it blocks.
+ * Shows in the backup store that the cluster runs, and where. Every node replies to liveness
+ * requests, and the leader of {@code meta} writes the servers' addresses when they change, so an
+ * idle cluster writes nothing. {@link #tick} is for one thread, which it blocks; the rest is
+ * thread-safe.
  */
 final class ServerHeartbeat {
   private static final Logger LOG = LoggerFactory.getLogger(ServerHeartbeat.class);
 
   private final ClusterFiles files;
   private final LongSupplier nowMs;
+  private final AtomicReference<List<String>> requests = new AtomicReference<>(List.of());
   private Set<String> addresses = Set.of();
   private long readRevision = -1;
-  private long dueNanos = System.nanoTime();
-  private boolean isFailing;
+
+  /** What the list in the store depends on; empty until this leader has written or found it. */
+  private List<Object> listed = List.of();
+
+  private long retryNanos = System.nanoTime();
+  private volatile @Nullable String failure;
 
   ServerHeartbeat(ClusterFiles files, LongSupplier nowMs) {
     this.files = files;
     this.nowMs = nowMs;
   }
 
-  /** To be called every second. */
-  void tick(Group meta, CatalogView view) {
-    boolean isDue = System.nanoTime() - dueNanos >= 0;
-    // A machine's record is not in the view, and a node's arrives there a moment after its commit.
-    long revision = meta.machine().position().revision() + view.getRevision();
-    if (revision != readRevision || isDue) {
-      Set<String> current = addresses(meta, view);
-      isDue |= !current.equals(addresses);
-      addresses = current;
-      readRevision = revision;
+  /** Sets the requests that the next tick replies to. */
+  void offer(List<String> unanswered) {
+    requests.set(unanswered);
+  }
+
+  /**
+   * To be called every second.
+   *
+   * @param meta present if this node keeps the list
+   */
+  void tick(Optional<Group> meta, CatalogView view) {
+    if (System.nanoTime() - retryNanos < 0) {
+      return;
     }
-    if (isDue) {
-      write(view.getCluster().getClusterId());
+    try {
+      requests.getAndSet(List.of()).forEach(files::reply);
+      meta.ifPresentOrElse(led -> list(led, view), () -> listed = List.of());
+      failure = null;
+    } catch (QuorateException e) {
+      if (failure == null) {
+        LOG.warn("heartbeat not written to the backup store, retrying error={}", e.detail());
+      }
+      failure = e.detail();
+      // By then, the next listing has offered the requests again.
+      retryNanos = System.nanoTime() + Takeovers.POLL_INTERVAL.plusSeconds(1).toNanos();
     }
   }
 
-  private void write(String clusterId) {
-    long beganNanos = System.nanoTime();
-    try {
+  private void list(Group meta, CatalogView view) {
+    // A machine's record is not in the view, and a node's arrives there a moment after its commit.
+    long revision = meta.machine().position().revision() + view.getRevision();
+    if (revision != readRevision) {
+      addresses = addresses(meta, view);
+      readRevision = revision;
+    }
+    List<Object> current =
+        List.of(
+            addresses,
+            files.store().keyIds(),
+            files.store().generation(),
+            view.getCluster().getBackupStore().getStoreId());
+    if (!current.equals(listed)) {
       files.write(
           ServerList.newBuilder()
-              .setClusterId(clusterId)
+              .setClusterId(view.getCluster().getClusterId())
               .setAtMs(nowMs.getAsLong())
               .addAllAddresses(addresses)
               .build());
-      isFailing = false;
-    } catch (QuorateException e) {
-      if (!isFailing) {
-        LOG.warn("list of servers not written to the backup store, retrying error={}", e.detail());
-      }
-      isFailing = true;
+      listed = current;
     }
-    dueNanos =
-        beganNanos + (isFailing ? Takeovers.POLL_INTERVAL : Takeovers.HEARTBEAT_INTERVAL).toNanos();
+  }
+
+  Optional<Finding> finding() {
+    return Optional.ofNullable(failure)
+        .map(reason ->
+            Findings.warning(
+                "backup_heartbeat_failed",
+                "This node can't write the list of servers, or a reply to a rebuild, to the backup store: %s."
+                    .formatted(reason),
+                "Let the nodes create files in the store's directory %s. Until then, a rebuild can't tell that this cluster runs."
+                    .formatted(Takeovers.DIRECTORY)));
   }
 
   private static Set<String> addresses(Group meta, CatalogView view) {

@@ -1,51 +1,80 @@
 package io.quorate.storage.control.takeover;
 
-import com.google.protobuf.ByteString;
 import io.quorate.model.backup.Takeovers;
-import java.util.Collection;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 
 /**
- * Whether the clusters that have replaced this one still run, by the changes of their heartbeats.
- * It compares no clocks, and needs none of their keys. {@link #poll} is for one thread, which it
- * blocks; the rest is thread-safe.
+ * Checks on request whether a cluster that has replaced this one has stopped. A check takes longer
+ * than a request may, so one request begins it, and a repetition gets its result. Thread-safe and
+ * non-blocking.
  */
 final class SuccessorWatch {
-  private record Seen(Optional<ByteString> heartbeat, long sinceNanos, long untilNanos) {
-    boolean hasStopped() {
-      return heartbeat.isEmpty() || untilNanos - sinceNanos >= Takeovers.SILENCE.toNanos();
-    }
+  /** Blocks until it knows whether a cluster runs. */
+  interface Check {
+    boolean runs(String clusterId) throws InterruptedException;
   }
 
-  private final LongSupplier nanoTime;
-  private volatile Map<String, Seen> seen = Map.of();
+  private record Result(Optional<QuorateException> objection, long atNanos) {}
 
-  SuccessorWatch(LongSupplier nanoTime) {
+  private final Check check;
+  private final Executor threads;
+  private final LongSupplier nanoTime;
+
+  /** By successor, of which the fence knows only a few. Guarded by this. */
+  private final Map<String, Future<Result>> checks = new HashMap<>();
+
+  SuccessorWatch(Check check, Executor threads, LongSupplier nanoTime) {
+    this.check = check;
+    this.threads = threads;
     this.nanoTime = nanoTime;
   }
 
-  void poll(Collection<String> successors, Function<String, Optional<ByteString>> heartbeats) {
-    Map<String, Seen> next = new HashMap<>();
-    for (String successor : successors) {
-      Optional<ByteString> heartbeat = heartbeats.apply(successor);
-      long now = nanoTime.getAsLong();
-      Seen before = seen.get(successor);
-      long since =
-          before != null && before.heartbeat().equals(heartbeat) ? before.sinceNanos() : now;
-      next.put(successor, new Seen(heartbeat, since, now));
+  /** Fails unless a recent check has found that cluster silent, and begins one if there is none. */
+  synchronized void requireStopped(String successor) {
+    Future<Result> last = checks.get(successor);
+    if (last != null && last.state() == Future.State.SUCCESS && isRecent(last.resultNow())) {
+      Optional<QuorateException> objection = last.resultNow().objection();
+      if (objection.isEmpty()) {
+        return;
+      }
+      var _ = checks.remove(successor);
+      throw objection.get();
     }
-    seen = next;
+    if (last == null || last.isDone()) {
+      FutureTask<Result> next =
+          new FutureTask<>(() -> new Result(objection(successor), nanoTime.getAsLong()));
+      var _ = checks.put(successor, next);
+      threads.execute(next);
+    }
+    throw ErrorCode.CHANGE_IN_PROGRESS.error(
+        "the rebuilt cluster may still run, and this cluster waits for its reply in the backup store; repeat this request every few seconds");
   }
 
-  /** True unless recent polls have shown the opposite, so also while the store can't be read. */
-  boolean mayRun(String successor) {
-    Seen last = seen.get(successor);
-    return last == null
-        || !last.hasStopped()
-        || nanoTime.getAsLong() - last.untilNanos() > Takeovers.SILENCE.toNanos();
+  private boolean isRecent(Result result) {
+    return nanoTime.getAsLong() - result.atNanos() < Takeovers.SILENCE.toNanos();
+  }
+
+  private Optional<QuorateException> objection(String successor) throws InterruptedException {
+    String reason = "it writes to the backup store. Stop all its servers";
+    try {
+      if (!check.runs(successor)) {
+        return Optional.empty();
+      }
+    } catch (RuntimeException e) {
+      reason =
+          "the check has failed: %s. Let this cluster read and write the backup store"
+              .formatted(e instanceof QuorateException known ? known.detail() : e);
+    }
+    return Optional.of(
+        ErrorCode.CONFLICT.error(
+            "the rebuilt cluster may still run, because " + reason + ", and repeat this"));
   }
 }

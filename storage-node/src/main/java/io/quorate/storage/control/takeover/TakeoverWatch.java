@@ -15,29 +15,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for this cluster's takeovers in the backup store. A failure of the store changes nothing.
- * All methods but {@link #finding} are for one thread, which they block.
+ * Looks for this cluster's takeovers and liveness requests in the backup store. A failure of the
+ * store changes nothing. All methods but {@link #finding} are for one thread, which they block.
  */
 final class TakeoverWatch {
   private static final Logger LOG = LoggerFactory.getLogger(TakeoverWatch.class);
 
   private final ClusterFiles files;
   private final Fence fence;
-  private final SuccessorWatch successors;
+  private final ServerHeartbeat heartbeat;
   private volatile @Nullable String ignored;
   private boolean isFailing;
 
-  TakeoverWatch(ClusterFiles files, Fence fence, SuccessorWatch successors) {
-    this.successors = successors;
+  TakeoverWatch(ClusterFiles files, Fence fence, ServerHeartbeat heartbeat) {
+    this.heartbeat = heartbeat;
     this.files = files;
     this.fence = fence;
   }
 
   /** Returns the takeovers in the store that have been undone. */
   List<Takeover> poll(String clusterId, CatalogView view) {
-    List<ClusterFiles.Found> records;
+    ClusterFiles.Inbox inbox;
     try {
-      records = files.takeoversOf(clusterId);
+      inbox = files.inboxOf(clusterId);
     } catch (QuorateException e) {
       if (!isFailing) {
         LOG.info("backup store not checked for a takeover, serving meanwhile error={}", e.detail());
@@ -49,7 +49,7 @@ final class TakeoverWatch {
     List<String> trusted = TakeoverKeys.trusted(files.store().keyIds(), view);
     List<Takeover> undone = new ArrayList<>();
     String untrusted = null;
-    for (ClusterFiles.Found found : records) {
+    for (ClusterFiles.Found found : inbox.takeovers()) {
       Takeover takeover = found.takeover();
       Optional<String> keyId = found.keyIds().stream().filter(trusted::contains).findFirst();
       if (fence.isUndone(takeover)) {
@@ -61,14 +61,8 @@ final class TakeoverWatch {
       }
     }
     ignored = untrusted;
+    heartbeat.offer(inbox.requests());
     return List.copyOf(undone);
-  }
-
-  void pollSuccessors() {
-    if (!isFailing) {
-      successors.poll(
-          fence.active().stream().map(Takeover::getSuccessorId).toList(), files::heartbeatOf);
-    }
   }
 
   /** Replaces each by a takeover in the other direction, which stops a successor that returns. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Takeover;
+import io.quorate.model.backup.Takeovers;
 import io.quorate.model.secret.MasterKeySource;
 import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.error.ErrorCode;
@@ -18,6 +19,8 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** How a node of the cluster "a" starts, by what its store does and what its disk has. */
 final class NodeTakeoversTest {
   private static final Duration NO_LIMIT = Duration.ofHours(1);
+  private static final String REQUEST = "a.watch.3f9a1c52-7b1e-4c8a-9d26-5e0f4a7b8c91";
   private static final Takeover TAKEOVER =
       Takeover.newBuilder().setClusterId("a").setSuccessorId("b").setAtMs(7).build();
   private static final Groups NO_GROUPS =
@@ -55,6 +59,7 @@ final class NodeTakeoversTest {
   private final CompletableFuture<Boolean> responds = new CompletableFuture<>();
   private final List<NodeTakeovers> nodes = new ArrayList<>();
 
+  private volatile boolean rejectsWrites;
   @TempDir Path data;
   @TempDir Path backups;
 
@@ -125,6 +130,32 @@ final class NodeTakeoversTest {
     assertThat(new TakeoverFile(data).read()).isEmpty();
   }
 
+  @Test
+  void aNodeWithoutALeaderRepliesToALivenessRequest() throws Exception {
+    Files.createFile(Files.createDirectory(backups.resolve(Takeovers.DIRECTORY)).resolve(REQUEST));
+    assertThat(records().inboxOf("a").requests()).containsExactly(REQUEST);
+    responds.complete(true);
+
+    var _ = start(NO_LIMIT);
+
+    await(() -> records().inboxOf("a").requests().isEmpty());
+  }
+
+  @Test
+  void aReplyThatTheStoreRejectsIsAFinding() throws Exception {
+    Files.createFile(Files.createDirectory(backups.resolve(Takeovers.DIRECTORY)).resolve(REQUEST));
+    rejectsWrites = true;
+    responds.complete(true);
+
+    var _ = start(NO_LIMIT);
+
+    await(() -> !nodes.getFirst().findings().isEmpty());
+    assertThat(nodes.getFirst().findings().getFirst().getCode())
+        .isEqualTo("backup_heartbeat_failed");
+    rejectsWrites = false;
+    await(() -> nodes.getFirst().findings().isEmpty());
+  }
+
   private static CatalogView.Builder view() {
     CatalogView.Builder view = CatalogView.newBuilder().setRevision(1);
     view.getClusterBuilder().setClusterId("a");
@@ -147,6 +178,8 @@ final class NodeTakeoversTest {
                   if (method.getName().equals("list")) {
                     asked.complete(true);
                     var _ = responds.join();
+                  } else if (method.getName().equals("create") && rejectsWrites) {
+                    throw new AccessDeniedException("the store");
                   }
                   try {
                     return method.invoke(directory, arguments);
@@ -164,7 +197,7 @@ final class NodeTakeoversTest {
             () -> {
               throw new AssertionError("no change is decided");
             });
-    node.start(new BackupStore(slow, keys), catalog, NO_GROUPS, () -> 0);
+    node.start(new BackupStore(slow, keys), catalog, NO_GROUPS, () -> 0, () -> 0);
     return node.fence();
   }
 

@@ -2,55 +2,73 @@ package io.quorate.storage.control.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import java.util.List;
-import java.util.Optional;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
+/** The responses to repeated requests to undo a takeover. */
 final class SuccessorWatchTest {
+  private final Queue<Runnable> checks = new ArrayDeque<>();
+  private BooleanSupplier runs = () -> false;
   private long seconds;
-  private final SuccessorWatch watch = new SuccessorWatch(() -> TimeUnit.SECONDS.toNanos(seconds));
+  private final SuccessorWatch watch =
+      new SuccessorWatch(
+          _ -> runs.getAsBoolean(), checks::add, () -> TimeUnit.SECONDS.toNanos(seconds));
 
   @Test
-  void aSuccessorHasStoppedOnceItsHeartbeatHasNotChangedFor35Seconds() {
-    assertThat(mayRunAt(100, "first")).isTrue();
-    assertThat(mayRunAt(130, "second")).isTrue();
-    assertThat(mayRunAt(164, "second")).isTrue();
-    assertThat(mayRunAt(165, "second")).isFalse();
-    assertThat(mayRunAt(170, "third")).isTrue();
+  void anUndoWaitsForOneCheck() {
+    assertThat(undo()).isEqualTo("change_in_progress");
+    assertThat(undo()).isEqualTo("change_in_progress");
+    assertThat(checks).hasSize(1);
+
+    checks.remove().run();
+
+    assertThat(undo()).isEqualTo("ok");
   }
 
   @Test
-  void aSuccessorWithoutAHeartbeatDoesNotRun() {
-    watch.poll(List.of("b"), id -> Optional.empty());
+  void aRunningSuccessorIsCheckedAgain() {
+    runs = () -> true;
+    assertThat(undoAfterACheck()).isEqualTo("conflict");
 
-    assertThat(watch.mayRun("b")).isFalse();
+    runs = () -> false;
+    assertThat(undoAfterACheck()).isEqualTo("ok");
   }
 
   @Test
   void anOutageOfTheStoreIsNoSilence() {
-    assertThat(watch.mayRun("b")).as("before the first poll").isTrue();
-    assertThat(mayRunAt(100, "first")).isTrue();
+    runs =
+        () -> {
+          throw ErrorCode.BACKUP_STORE_FAILED.error("timeout");
+        };
 
-    seconds = 1_000;
-
-    assertThat(watch.mayRun("b")).isTrue();
+    assertThat(undoAfterACheck()).isEqualTo("conflict");
   }
 
   @Test
-  void aSilenceThatWasSeenBeforeAnOutageOfTheStoreExpires() {
-    assertThat(mayRunAt(100, "first")).isTrue();
-    assertThat(mayRunAt(140, "first")).isFalse();
+  void aSilenceExpires() {
+    assertThat(undoAfterACheck()).isEqualTo("ok");
+    seconds = 35;
 
-    seconds = 1_000;
-
-    assertThat(watch.mayRun("b")).isTrue();
+    assertThat(undo()).isEqualTo("change_in_progress");
   }
 
-  private boolean mayRunAt(long time, String heartbeat) {
-    seconds = time;
-    watch.poll(List.of("b"), id -> Optional.of(ByteString.copyFromUtf8(heartbeat)));
-    return watch.mayRun("b");
+  private String undoAfterACheck() {
+    assertThat(undo()).isEqualTo("change_in_progress");
+    checks.remove().run();
+    return undo();
+  }
+
+  private String undo() {
+    try {
+      watch.requireStopped("b");
+      return "ok";
+    } catch (QuorateException e) {
+      return e.code().code();
+    }
   }
 }

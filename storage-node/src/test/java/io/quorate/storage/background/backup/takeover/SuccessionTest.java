@@ -77,7 +77,7 @@ final class SuccessionTest {
   void aNodeWithOnlyAnEarlierKeyVerifiesTheTakeover() {
     new Succession(files(OTHER_KEY + "\n" + KEY), "new").run(Set.of("old"), 7, () -> {});
 
-    assertThat(files(KEY).takeoversOf("old").get(0).keyIds()).hasSize(1);
+    assertThat(files(KEY).inboxOf("old").takeovers().get(0).keyIds()).hasSize(1);
   }
 
   @Test
@@ -86,7 +86,7 @@ final class SuccessionTest {
     Path directory = store.resolve("quorate.clusters");
     Files.copy(directory.resolve("old.takeover.new.7"), directory.resolve("prod.takeover.new.7"));
 
-    assertThat(files(KEY).takeoversOf("prod").get(0).keyIds()).isEmpty();
+    assertThat(files(KEY).inboxOf("prod").takeovers().get(0).keyIds()).isEmpty();
     assertThat(successorsOf("prod")).isEmpty();
   }
 
@@ -96,8 +96,38 @@ final class SuccessionTest {
 
     assertThat(files(KEY).servers().get("old"))
         .isEqualTo(
-            new StoreSummary.Servers(
-                0, List.of(), MasterKeySource.text(OTHER_KEY).keyIds().get(0)));
+            new StoreSummary.Servers(List.of(), MasterKeySource.text(OTHER_KEY).keyIds().get(0)));
+  }
+
+  @Test
+  void aListIsWrittenOnlyWhenItsAddressesOrItsKeyChange() {
+    ServerList.Builder list = ServerList.newBuilder().setClusterId("a").addAddresses("h:1");
+    files(KEY).write(list.build());
+    files(KEY).write(list.setAtMs(15_000).build());
+    assertThat(names()).containsExactly("a.servers.0000000001");
+
+    files(KEY).write(list.addAddresses("h:2").build());
+    files(OTHER_KEY + "\n" + KEY).write(list.build());
+    assertThat(names()).containsExactly("a.servers.0000000003");
+  }
+
+  @Test
+  void theListOfRelease080CountsUntilThereIsANumberedOneEvenIfItIsRetained() throws IOException {
+    ServerList.Builder list = ServerList.newBuilder().setClusterId("a").addAddresses("h:1");
+    files(KEY).write(list.build());
+    Path legacy = store.resolve("quorate.clusters/a.servers");
+    Files.move(store.resolve("quorate.clusters/a.servers.0000000001"), legacy);
+    byte[] retained = Files.readAllBytes(legacy);
+    assertThat(files(KEY).servers().get("a").addresses()).containsExactly("h:1");
+
+    files(KEY).write(list.addAddresses("h:2").build());
+    Files.write(legacy, retained);
+
+    assertThat(files(KEY).servers().get("a").addresses()).containsExactly("h:1", "h:2");
+  }
+
+  private String[] names() {
+    return store.resolve("quorate.clusters").toFile().list();
   }
 
   @Test
@@ -110,7 +140,7 @@ final class SuccessionTest {
     assertThat(hex("a.takeover.b.7"))
         .isEqualTo(
             "080112080a016112016218071a290166687aadf862bd775810976e22563a6721e4d9b4d1a36ca9d74caa60fa6b365ddcc17fe52ad0fa75");
-    assertThat(hex("a.servers"))
+    assertThat(hex("a.servers.0000000001"))
         .isEqualTo(
             "0801120a0a016110071a03683a311a290166687aadf862bd775a35dc99360e3292d15f8c5acc40a23841dc3083a74dcdf2d85522373f92ea6f");
   }
