@@ -1,6 +1,5 @@
 package io.quorate.system.acceptance.operations;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,7 +15,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +40,10 @@ final class OpenPortsIT {
       var _ = cluster.client("default").kv().put("key", new byte[1]);
       String damaged = backUp(staff);
       var _ = backUp(staff);
-      Files.writeString(cluster.data().resolve("backups/" + damaged + "/SHA256SUMS"), "", UTF_8);
+      try (DirectoryStream<Path> parts =
+          Files.newDirectoryStream(cluster.data().resolve("backups/" + damaged), "*.qsnap")) {
+        Files.write(parts.iterator().next(), new byte[1]);
+      }
       assertThat(staff.runInProcess("backup", "verify", damaged).exitCode())
           .isEqualTo(ExitCode.CONFLICT);
 
