@@ -17,7 +17,7 @@ def patch_before_the_fork():
     import quorate
 
     client = quorate.Client(timeout=PATIENCE)
-    config, lock = client.live_map("c/", follow_forks=True), client.lock("job", ttl=600)
+    config, lock = client.live_map("c/"), client.lock("job", ttl=600)
     updated, losses, requests = gevent.event.Event(), [], []
     config.add_listener(lambda _: updated.set())
     lock.on_lost(losses.append)

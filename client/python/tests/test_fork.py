@@ -2,6 +2,7 @@ import asyncio
 import multiprocessing
 import threading
 
+import pytest
 from fakes import PATIENCE, eventually, in_loop, page, progress, silence, stream
 
 import quorate
@@ -38,26 +39,40 @@ def test_a_child_uses_the_client_and_leaves_the_parent_its_lock_and_watch(client
     eventually(lambda: "child" in config)
 
 
-def test_only_a_map_that_follows_forks_notifies_a_child_that_has_not_used_it(client):
-    following, lazy = threading.Event(), threading.Event()
-    client.live_map("c/").add_listener(lambda _: lazy.set())
-    client.live_map("c/", follow_forks=True).add_listener(lambda _: following.set())
+def test_a_map_notifies_a_child_that_has_not_used_it(client):
+    notified = threading.Event()
+    config = client.live_map("c/")
+    config.add_listener(lambda _: "a" in config and notified.set())
 
     def in_child():
         client.put("c/a", "1")
-        assert following.wait(PATIENCE)
-        assert not lazy.is_set()
+        assert notified.wait(PATIENCE)
 
     run_in_child(in_child)
 
 
-def test_a_child_reports_the_state_of_the_fork_as_not_current(scripted):
+def test_the_first_read_of_a_child_is_current(scripted):
     def in_child():
-        assert "after a fork" in str(config.failure)
-        assert "a" in config
+        assert list(config) == ["new"]
+        assert config.failure is None
 
-    gateway = scripted(page("1", "a"), stream(progress(1), silence), silence)
-    with gateway.client().live_map("") as config:
+    of_parent = page("1", "old"), stream(progress(1), silence)
+    of_child = page("2", "new"), stream(progress(2), silence)
+    with scripted(*of_parent, *of_child).client().live_map("", follow_forks=True) as config:
+        run_in_child(in_child)
+
+
+def test_in_an_outage_a_child_reads_the_state_of_the_fork_as_not_current(scripted):
+    def in_child():
+        with pytest.raises(TimeoutError, match="not current"):
+            config.wait_for(lambda state: "b" in state, 0)
+        assert "a" in config
+        assert isinstance(config.failure, quorate.UnavailableError)
+
+    client = scripted(page("1", "a"), stream(progress(1), silence), silence).client()
+    with client.live_map("") as config:
+        # On a busy machine, the parent's load could exceed this timeout.
+        object.__setattr__(client._session.transport, "timeout", 1)
         run_in_child(in_child)
 
 

@@ -6,18 +6,27 @@ import sys
 import pytest
 from fakes import PATIENCE, reply
 
+IMPORTED = "shop.client.increment('n')"
+CHILD = "import quorate; quorate.Client(timeout=1).increment('n')"
+
 
 @pytest.mark.parametrize(
-    ("isolation", "fixture", "output", "real_writes"),
+    ("isolation", "test", "output"),
     [
-        (None, "quorate_tenant", "quorate_isolation=session", 0),
-        ("session", "", "1 passed", 0),
-        ("none", "quorate_tenant", "1 passed", 1),
-        (None, "", "1 passed", 1),
+        (None, f"def test(quorate_tenant): {IMPORTED}", "quorate_isolation=session"),
+        (None, f"def test(): {IMPORTED}", "quorate_isolation=session"),
+        (None, IMPORTED, "quorate_isolation=session"),
+        (
+            None,
+            f"def test(): assert subprocess.call([sys.executable, '-c', {CHILD!r}])",
+            "1 passed",
+        ),
+        ("session", f"def test(): {IMPORTED}", "1 passed"),
+        ("none", f"def test(): {IMPORTED}", "must be session or fixture"),
     ],
 )
-def test_a_client_that_is_created_on_import(
-    scripted, quorate_server, tmp_path, isolation, fixture, output, real_writes
+def test_no_test_reaches_the_cluster_of_the_shell(
+    scripted, quorate_server, tmp_path, isolation, test, output
 ):
     real = scripted(reply(1))
     # This launcher reuses the running server.
@@ -27,7 +36,7 @@ def test_a_client_that_is_created_on_import(
         "launcher": f"#!/bin/sh\necho '{started}'",
         "shop.py": f"import quorate; client = quorate.Client(timeout={PATIENCE})",
         "conftest.py": "import shop",
-        "test_shop.py": f"import shop\ndef test({fixture}): shop.client.increment('n')",
+        "test_shop.py": f"import shop, subprocess, sys\n{test}",
         "pytest.ini": f"[pytest]\nquorate_isolation = {isolation}" if isolation else "",
     }
     for name, text in files.items():
@@ -38,5 +47,5 @@ def test_a_client_that_is_created_on_import(
     command = [sys.executable, "-m", "pytest", "--tb=line"]
     run = subprocess.run(command, cwd=tmp_path, env=os.environ | shell, capture_output=True)
 
-    assert len(real.requests) == real_writes
-    assert output in run.stdout.decode()
+    assert not real.requests
+    assert output in (run.stdout + run.stderr).decode()

@@ -49,6 +49,7 @@ class Feed:
         self._failures = 0
         self._has_published = False
         self._settled = transport.runtime.flag()
+        self._settle_by = now() + transport.timeout
         self._changed = transport.runtime.flag()
         self._was_unavailable = False
 
@@ -66,6 +67,11 @@ class Feed:
             if self.closed:
                 raise QuorateError("closed", "the client was closed")
             raise failure or UnavailableError("deadline_exceeded", "the watch did not catch up")
+
+    async def settle(self, seconds: float) -> None:
+        """Waits for the first state or a lasting error, until the timeout after the creation."""
+        if not self._has_published:
+            await self._settled.wait(max(0, min(seconds, self._settle_by - now())))
 
     def start(self) -> None:
         self._transport.runtime.spawn(self.run(), "quorate-live-map")
@@ -148,9 +154,10 @@ class Feed:
         self._wake_waiters()
         self._has_published = True
         self._failures = 0
+        # A waiting reader may hold a lock that a listener needs.
+        self._settled.set()
         if update.differences:
             await self._notify(update)
-        self._settled.set()
 
     async def _recover(self, error: QuorateError) -> None:
         self._stream.disconnect()

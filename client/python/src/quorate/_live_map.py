@@ -1,5 +1,6 @@
 """A copy of a prefix in memory."""
 
+import math
 from collections.abc import Callable, ItemsView, Iterator, KeysView, Mapping, ValuesView
 from functools import partial
 
@@ -16,8 +17,8 @@ from ._transport import Transport
 class BaseLiveMap(Mapping[str, Record]):
     """The records below a prefix, by the rest of their keys, in no particular order.
 
-    Each state has only whole transactions, and reads never block. Names that are not UTF-8 are
-    decoded with `surrogateescape`.
+    Each state has only whole transactions, and reads block only after a fork. Names that are not
+    UTF-8 are decoded with `surrogateescape`.
     """
 
     def __init__(self, transport: Transport, selection: Selection) -> None:
@@ -69,7 +70,8 @@ class BaseLiveMap(Mapping[str, Record]):
     def items(self) -> ItemsView[str, Record]:
         return self.snapshot().items()
 
-    def _state(self) -> State:
+    def _state(self, patience: float = math.inf) -> State:
+        """`patience` limits the seconds that a map may take to catch up after a fork."""
         return self._feed.state
 
     def _is_closed(self) -> bool:
@@ -83,7 +85,7 @@ class BaseLiveMap(Mapping[str, Record]):
     ) -> Mapping[str, Record]:
         require_seconds("timeout", timeout)
         deadline = now() + timeout
-        while not predicate((state := self._state()).records):
+        while not predicate((state := self._state(deadline - now())).records):
             if self._is_closed():
                 raise QuorateError("closed", "the live map was closed")
             if not now() < deadline:

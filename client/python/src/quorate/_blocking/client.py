@@ -3,6 +3,7 @@
 import os
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from typing import Literal
 
 from .._draft import Selection
 from .._election import Candidates
@@ -70,15 +71,17 @@ class Client(BlockingKeys, Resource):
         *,
         max_keys: int = 100_000,
         max_bytes: int = 64 << 20,
-        follow_forks: bool = False,
+        follow_forks: Literal[True] = True,
     ) -> LiveMap:
         """Loads the keys with a prefix into memory, and keeps them current.
 
-        In a forked child, updates and listeners resume at the map's first use. With
-        `follow_forks`, they also resume without it.
+        In a forked child, updates and listeners resume by themselves. Reads there wait until the
+        map has caught up, for at most the client's timeout.
         """
+        if not follow_forks:
+            raise ValueError("a live map always follows forks; close it in a child that needs none")
         selection = Selection(to_bytes(prefix), max_keys, max_bytes)
-        return run(self._session.load(LiveMap(self._session.transport, selection, follow_forks)))
+        return run(self._session.load(LiveMap(self._session.transport, selection)))
 
     def lease(self, ttl: float = 15) -> Lease:
         """Grants and renews a lease. If this process dies, it expires after `ttl` seconds."""

@@ -1,6 +1,7 @@
 """Live maps that a thread keeps current, also after a fork."""
 
 import _thread
+import math
 import os
 import time
 import weakref
@@ -24,12 +25,11 @@ _following_forks: weakref.WeakValueDictionary[int, LiveMap] = weakref.WeakValueD
 class LiveMap(Resource, BaseLiveMap):
     """The records below a prefix. Thread-safe; one daemon thread updates it and runs listeners."""
 
-    def __init__(self, transport: Transport, selection: Selection, follow_forks: bool) -> None:
+    def __init__(self, transport: Transport, selection: Selection) -> None:
         super().__init__(transport, selection)
         self._closed = False
         self._feeds_by_pid = {os.getpid(): self._feed}
-        if follow_forks:
-            _following_forks[id(self)] = self
+        _following_forks[id(self)] = self
 
     def wait_for(
         self, predicate: Callable[[Mapping[str, Record]], object], timeout: float
@@ -56,8 +56,10 @@ class LiveMap(Resource, BaseLiveMap):
         _following_forks.pop(id(self), None)
         super()._stop()
 
-    def _state(self) -> State:
+    def _state(self, patience: float = math.inf) -> State:
         self._resume_after_fork()
+        if not self._closed:
+            run(self._feed.settle(patience))
         return super()._state()
 
     def _resume_after_fork(self) -> None:
