@@ -192,6 +192,6 @@ final class EtcdSnapshotTest {
     writeAndRead(List.of(entry(1, 3, new Entry.End(-1, 7)), entry(2, 0, Entry.End.NEVER)));
 
     assertThat(HexFormat.of().formatHex(Sha256.digest().digest(bytes.toByteArray())))
-        .isEqualTo("d0b6300938bb4341d11efafb6ba36ec6b24d451d26152187974bd9c81494c8cf");
+        .isEqualTo("9dc69e3fecdb68951b13aac4ebc1e7577f753ee78dd34bb6b18b52c46a3efbc1");
   }
 }
