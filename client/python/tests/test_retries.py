@@ -49,7 +49,7 @@ def test_a_rejected_retry_leaves_the_outcome_unknown(scripted, rejection):
 def test_a_write_without_an_idempotency_key_is_resent_only_until_it_may_be_applied(scripted):
     gateway = scripted(problem(503, "unavailable"), drop, reply(1))
     with gateway.client() as client, pytest.raises(quorate.OutcomeUnknownError):
-        run(client._transport.call(Request("PUT", "/v1/kv/k"), lambda _: None))
+        run(client._session.transport.call(Request("PUT", "/v1/kv/k"), lambda _: None))
     assert len(gateway.requests) == 2
 
 
