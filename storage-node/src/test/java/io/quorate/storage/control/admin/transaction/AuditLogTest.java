@@ -137,8 +137,8 @@ class AuditLogTest {
       record(actor("a", "eve"), "a", "kv.revert", "flood");
     }
     record(actor("a", "joe"), "a", "kv.delete_range", "unseen");
-    record(actor("b", "bob"), "b", "kv.delete_range", "of another tenant");
-    record(actor("a", "ann"), "a", "by the owner");
+    record(actor("b", "bob"), "b", "kv.delete_range", "of-another-tenant");
+    record(actor("a", "ann"), "a", "by-the-owner");
 
     assertThat(log(A)).hasSize(AuditLog.KEYS_SHARE + 1);
     assertThat(log(A).get(AuditLog.KEYS_SHARE).getDetailsList())
@@ -146,10 +146,10 @@ class AuditLogTest {
             KeyEvents.detail("left_out_before", 201), KeyEvents.detail("left_out_by", "eve, joe"));
     assertThat(log(CLUSTER))
         .extracting(AuditRecord::getTarget)
-        .endsWith("of another tenant", "by the owner");
+        .endsWith("of-another-tenant", "by-the-owner");
 
     nowMs += AuditLog.SHARE_MS;
-    record(actor("a", "eve"), "a", "kv.revert", "an hour later");
+    record(actor("a", "eve"), "a", "kv.revert", "an-hour-later");
     assertThat(log(A).get(AuditLog.KEYS_SHARE + 1).getDetailsList()).isEmpty();
     assertWhole(A);
     assertWhole(CLUSTER);
@@ -158,14 +158,14 @@ class AuditLogTest {
   @Test
   void aShareIsRenewedAfterTheClockHasGoneBack() {
     nowMs += 24 * AuditLog.SHARE_MS;
-    record(STAFF, "system", "kv.delete_prefix", "a day ahead");
+    record(STAFF, "system", "kv.delete_prefix", "a-day-ahead");
     nowMs -= 24 * AuditLog.SHARE_MS;
     for (int i = 0; i < AuditLog.KEYS_SHARE; i++) {
       record(STAFF, "system", "kv.delete_prefix", "flood");
     }
     nowMs += AuditLog.SHARE_MS;
-    record(STAFF, "system", "kv.delete_prefix", "an hour later");
-    assertThat(log(CLUSTER)).extracting(AuditRecord::getTarget).endsWith("an hour later");
+    record(STAFF, "system", "kv.delete_prefix", "an-hour-later");
+    assertThat(log(CLUSTER)).extracting(AuditRecord::getTarget).endsWith("an-hour-later");
   }
 
   @Test
@@ -184,17 +184,17 @@ class AuditLogTest {
     assertThat(log(A)).hasSize(AuditLog.TENANT_SHARE + 7);
     assertThat(log(CLUSTER)).hasSize(AuditLog.TENANT_SHARE);
 
-    record(STAFF, "a", "by staff");
+    record(STAFF, "a", "by-staff");
     AuditRecord next = log(CLUSTER).get(AuditLog.TENANT_SHARE);
-    assertThat(next.getTarget()).isEqualTo("by staff");
+    assertThat(next.getTarget()).isEqualTo("by-staff");
     assertThat(next.getDetailsList())
         .containsExactly(
             AuditRecord.Detail.newBuilder().setName("left_out_before").setValue("7").build());
     assertThat(log(A).get(AuditLog.TENANT_SHARE + 7).getDetailsList()).isEmpty();
 
     nowMs += AuditLog.SHARE_MS;
-    record(actor("a", "ann"), "a", "an hour later");
-    assertThat(log(CLUSTER)).extracting(AuditRecord::getTarget).endsWith("an hour later");
+    record(actor("a", "ann"), "a", "an-hour-later");
+    assertThat(log(CLUSTER)).extracting(AuditRecord::getTarget).endsWith("an-hour-later");
     assertWhole(A);
     assertWhole(CLUSTER);
   }
@@ -205,7 +205,7 @@ class AuditLogTest {
     for (int i = 0; i < AuditLog.STRANGERS_SHARE + 5; i++) {
       record(stranger, "a", "user/ann");
     }
-    record(actor("a", "ann"), "a", "at last");
+    record(actor("a", "ann"), "a", "at-last");
     for (int tenantId : List.of(A, CLUSTER)) {
       List<AuditRecord> log = log(tenantId);
       assertThat(log).hasSize(AuditLog.STRANGERS_SHARE + 1);
@@ -218,7 +218,7 @@ class AuditLogTest {
   @Test
   void whatIsTooOldOrTooMuchGoesInSmallSteps() throws Exception {
     for (int i = 0; i < 1_005; i++) {
-      record(STAFF, "", "line " + (i + 1));
+      record(STAFF, "", "line-" + (i + 1));
     }
     assertThat(head(CLUSTER).getPruned()).isEqualTo(AuditPosition.getDefaultInstance());
 
@@ -233,9 +233,9 @@ class AuditLogTest {
     assertWhole(CLUSTER);
 
     nowMs += DAY_MS + 1;
-    record(STAFF, "", "much later");
+    record(STAFF, "", "much-later");
     assertThat(log(CLUSTER)).hasSize(1_001 - AuditLog.PRUNED_AT_ONCE);
-    IntStream.range(0, 400).forEach(i -> record(STAFF, "", "much later"));
+    IntStream.range(0, 400).forEach(i -> record(STAFF, "", "much-later"));
     assertThat(log(CLUSTER)).hasSize(401);
     assertWhole(CLUSTER);
   }
