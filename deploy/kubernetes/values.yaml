@@ -6,7 +6,7 @@ imagePullSecrets: []
 
 # The volumes record the name, so it can't change.
 cluster: {name: prod}
-# The secret with the cluster's keys, its first password's hash, and the certificates.
+# The secret with the cluster's keys, its first passwords' hashes, and the certificates.
 secret: quorate
 
 # Fields that override the security contexts of all pods and containers. The defaults meet the Pod Security level "restricted", with
@@ -60,10 +60,9 @@ gateways:
   trustedProxies: []
   # Whether the service has a port for etcd's API too: docs/ETCD.md
   etcd: {enabled: false, port: 2379}
-  # This heap holds about 5,000 connections, and the buffers of two event loops. For 10,000, set -Xmx512m and request 768Mi:
-  # docs/operating/FLEET.md
-  jvm: "-Xmx256m"
-  resources: {requests: {cpu: "1", memory: 512Mi}}
+  # This heap holds 10,000 connections, and the buffers of two event loops: docs/operating/FLEET.md
+  jvm: "-Xmx512m"
+  resources: {requests: {cpu: "1", memory: 768Mi}}
   # A secret of type kubernetes.io/tls with the certificate for clients, for example from cert-manager.
   # Default: gateway.pem of the cluster's secret.
   tlsSecret: ""
