@@ -2,8 +2,9 @@
 # In a checkout:
 #   mvn -B -DskipTests -Dimage=quorate -Dimage.goal=dockerBuild package
 #   docker compose -f deploy/compose/compose.yaml up --detach
-#   docker compose -f deploy/compose/compose.yaml exec gateway-1 cat /keys/admin.password
+#   docker compose -f deploy/compose/compose.yaml exec gateway-1 cat /keys/default.password
 # Then sign in as admin at http://localhost:8080/ui/ (not with Safari, which wants TLS for that); Grafana is at http://localhost:3000.
+# The tenant system, which manages the cluster, has the password in /keys/admin.password.
 
 x-health: &health
   interval: 10s
@@ -39,7 +40,7 @@ x-gateway: &gateway
   volumes: ["keys:/keys:ro", "./gateway.yaml:/etc/quorate/gateway.yaml:ro"]
 
 services:
-  # The first start makes the cluster's keys and its first password.
+  # The first start makes the cluster's keys and its first passwords.
   setup:
     image: quorate:${QUORATE_VERSION:-0.8.0}
     user: "0"
@@ -50,26 +51,28 @@ services:
           head -c 32 /dev/urandom | base64 > /keys/cluster.secret
           head -c 32 /dev/urandom | base64 > /keys/master.key
           head -c 18 /dev/urandom | base64 > /keys/admin.password
+          head -c 18 /dev/urandom | base64 > /keys/default.password
           quorate hash-password --password-file /keys/admin.password > /keys/hash
+          quorate hash-password --password-file /keys/default.password >> /keys/hash
           mv /keys/hash /keys/admin.hash
         fi
         chmod -R a+rX /keys
         mkdir -p /s3/backups
-        chmod -R a+rwX /s3
-    volumes: ["keys:/keys", "s3:/s3"]
+        chmod -R a+rwX /s3 /founded
+    volumes: ["keys:/keys", "s3:/s3", "founded:/founded"]
 
   node-1:
     <<: *node
     environment: {<<: *node-environment, QUORATE_NODE_ID: node-1}
-    volumes: ["keys:/keys:ro", "./node.yaml:/etc/quorate/node.yaml:ro", "node-1:/var/lib/quorate"]
+    volumes: ["keys:/keys:ro", "./node.yaml:/etc/quorate/node.yaml:ro", "founded:/etc/quorate/founded", "node-1:/var/lib/quorate"]
   node-2:
     <<: *node
     environment: {<<: *node-environment, QUORATE_NODE_ID: node-2}
-    volumes: ["keys:/keys:ro", "./node.yaml:/etc/quorate/node.yaml:ro", "node-2:/var/lib/quorate"]
+    volumes: ["keys:/keys:ro", "./node.yaml:/etc/quorate/node.yaml:ro", "founded:/etc/quorate/founded", "node-2:/var/lib/quorate"]
   node-3:
     <<: *node
     environment: {<<: *node-environment, QUORATE_NODE_ID: node-3}
-    volumes: ["keys:/keys:ro", "./node.yaml:/etc/quorate/node.yaml:ro", "node-3:/var/lib/quorate"]
+    volumes: ["keys:/keys:ro", "./node.yaml:/etc/quorate/node.yaml:ro", "founded:/etc/quorate/founded", "node-3:/var/lib/quorate"]
 
   gateway-1:
     <<: *gateway
@@ -101,4 +104,5 @@ services:
       - ../grafana/quorate.json:/var/lib/grafana/dashboards/quorate.json:ro
     ports: ["127.0.0.1:3000:3000"]
 
-volumes: {keys: {}, s3: {}, node-1: {}, node-2: {}, node-3: {}}
+# The volume "founded" keeps nodes that have all lost theirs from founding an empty cluster.
+volumes: {keys: {}, founded: {}, s3: {}, node-1: {}, node-2: {}, node-3: {}}

@@ -64,7 +64,7 @@ extract() { echo "quorate backup extract $1 - --tenant default --directory /back
 
 # Copies all that the first machine has, and shows that it works.
 leak() {
-  on 1 "quorate kv put probe here >/dev/null; mkdir -p leaked/forged; cp /etc/quorate/* leaked; cp /etc/quorate/ca.{pem,key} leaked/forged
+  on 1 "quorate kv put probe here >/dev/null; mkdir -p leaked/forged; cp -r /etc/quorate/* leaked; cp /etc/quorate/ca.{pem,key} leaked/forged
     quorate certs issue node h2 --ip 10.0.0.2 --dir leaked/forged
     quorate certs issue gateway h1 --ip 10.0.0.1 --dir leaked/forged
     quorate certs issue client client --dir leaked/forged
@@ -72,7 +72,7 @@ leak() {
     quorate machine token --replace h1 | cut -d' ' -f3 >leaked/machine.token
     quorate backup create --cluster
     quorate machine renew
-    for tenant in default system; do quorate login https://10.0.0.1:8443 --ca /etc/quorate/ca.pem --tenant \$tenant --password-file leaked/admin.password; done
+    for tenant in default system; do quorate login https://10.0.0.1:8443 --ca /etc/quorate/ca.pem --tenant \$tenant --password-file leaked/\${tenant/system/admin}.password; done
     cp .config/quorate/contexts.json leaked" >/dev/null
   on 1 tar -c leaked | tar -C "$work" -x
   jq '[.. | objects | select(has("refresh_token"))]' "$leaked/contexts.json" >"$leaked/sessions.json"

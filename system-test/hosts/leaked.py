@@ -116,11 +116,11 @@ class Host:
         for name in ("cluster.secret", "master.key", "backup.key", "join.token", "machine.token"):
             yield from self.bearer(name, self.text(name))
         yield from self.sessions()
-        password = self.text("admin.password")
-        for tenant in ("system", "default"):
+        for tenant, file in (("system", "admin.password"), ("default", "default.password")):
+            password = self.text(file)
             login = {"tenant": tenant, "username": "admin", "password": password}
-            yield self.http(f"admin.password in {tenant}", GATEWAY, "v1/auth/login", [], login, worked=True)
-        yield self.http("admin.password", ETCD, "v3/auth/authenticate", [], {"name": "default/admin", "password": password}, worked=True)
+            yield self.http(f"{file} in {tenant}", GATEWAY, "v1/auth/login", [], login, worked=True)
+        yield self.http("default.password", ETCD, "v3/auth/authenticate", [], {"name": "default/admin", "password": password}, worked=True)
 
 
 def certificate(path: Path) -> list[str]:

@@ -9,6 +9,15 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ .Release.Name }}-node
 {{- end }}
 
+{{/* The names of the storage nodes' pods, as a JSON array. */}}
+{{- define "quorate.pods" }}
+{{- $names := list }}
+{{- range until (int .Values.nodes.replicas) }}
+{{- $names = append $names (printf "%s-%d" (include "quorate.node" $) .) }}
+{{- end }}
+{{- toJson $names }}
+{{- end }}
+
 {{/* A storage node's address: release and ordinal. */}}
 {{- define "quorate.address" -}}
 {{- $node := include "quorate.node" .root -}}

@@ -139,6 +139,8 @@ spec:
             - {name: QUORATE_TLS_CERTIFICATE, value: /etc/quorate-keys/$(QUORATE_NODE_ID).pem}
             - {name: QUORATE_TLS_PRIVATE_KEY, value: /etc/quorate-keys/$(QUORATE_NODE_ID).key}
             - {name: QUORATE_NODE_OPTS, value: {{ .Values.nodes.jvm | quote }}}
+            # A node founds a cluster only if it has a writable directory here: see founding.yaml.
+            - {name: QUORATE_BOOTSTRAP_MARKER_DIR, valueFrom: {configMapKeyRef: {name: {{ .Release.Name }}-founding, key: marker_dir, optional: true}}}
             {{- with .Values.nodes.paused }}
             - {name: PAUSED_NODES, value: {{ join " " . | quote }}}
             {{- end }}

@@ -66,11 +66,7 @@ spec:
 
 {{- $node := include "quorate.node" . }}
 {{- $set := dict "apiGroups" (list "apps") "resources" (list "statefulsets") "resourceNames" (list $node) }}
-{{- $names := list }}
-{{- range until (int .Values.nodes.replicas) }}
-{{- $names = append $names (printf "%s-%d" $node .) }}
-{{- end }}
-{{- $pods := dict "apiGroups" (list "") "resourceNames" $names }}
+{{- $pods := dict "apiGroups" (list "") "resourceNames" (include "quorate.pods" . | fromJsonArray) }}
 
 {{- $installed := dict }}
 {{- if .Release.IsUpgrade }}

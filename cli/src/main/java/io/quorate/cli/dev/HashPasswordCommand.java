@@ -17,11 +17,14 @@ import picocli.CommandLine.Option;
     name = "hash-password",
     header = "Hash the initial admin password of a new cluster.",
     description = {
-      "Prints the Argon2id hash of a password. Save the hash in a file, and set",
-      "bootstrap.admin_password_hash_file to that file on the nodes of a new cluster. The user",
-      "\"admin\" of the tenants \"default\" and \"system\" then has this password."
+      "Prints the Argon2id hash of a password. The file of bootstrap.admin_password_hash_file has",
+      "two such lines: first for the user \"admin\" of the tenant \"system\", who manages the",
+      "cluster, and then for that of the tenant \"default\". Use different passwords."
     },
-    footer = {"  quorate hash-password --password-file admin.password > admin.hash"})
+    footer = {
+      "  quorate hash-password --password-file admin.password > admin.hash",
+      "  quorate hash-password --password-file default.password >> admin.hash"
+    })
 public final class HashPasswordCommand extends ShellCommand implements Callable<Integer> {
   @Option(
       names = "--password-file",

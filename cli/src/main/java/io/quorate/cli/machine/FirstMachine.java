@@ -24,7 +24,12 @@ import java.util.stream.Stream;
  * afterwards it keeps the secrets, and takes the new settings.
  */
 record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zone) {
+  /** That of {@code admin} in the tenant {@code system}. */
   static final String PASSWORD = "admin.password";
+
+  /** That of {@code admin} in the tenant {@code default}. A rebuild restores that user instead. */
+  static final String DEFAULT_PASSWORD = "default.password";
+
   private static final String UNFINISHED = "init.unfinished";
 
   /** These certificates serve only until the cluster has issued its own. */
@@ -117,9 +122,12 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
     ServerConfigs configs = new ServerConfigs(files, machine);
     configs.writeSecrets(shared);
     if (!files.hasData()) {
-      String password = Passwords.generate(24);
-      files.writePrivate(PASSWORD, password + "\n");
-      files.write(ServerConfigs.ADMIN_HASH, Passwords.hash(password) + "\n");
+      files.write(
+          ServerConfigs.ADMIN_HASH,
+          newPassword(PASSWORD)
+              + (state.origin() == Origin.INIT
+                  ? newPassword(DEFAULT_PASSWORD)
+                  : Passwords.UNUSABLE_HASH + "\n"));
       files.write(ServerConfigs.JOIN_TOKEN, "none\n");
     }
     ServerCertificates certificates = new ServerCertificates(files, machine);
@@ -130,6 +138,13 @@ record FirstMachine(Shell shell, MachineFiles files, Machine machine, String zon
           ServerKind.GATEWAY, files.authority(), gatewayHosts(shared), FIRST_LIFETIME);
     }
     configs.writeMembers(shared, zone, List.of());
+  }
+
+  /** Saves a new password, and returns the line with its hash. */
+  private String newPassword(String file) throws IOException {
+    String password = Passwords.generate(24);
+    files.writePrivate(file, password + "\n");
+    return Passwords.hash(password) + "\n";
   }
 
   /** Starts the servers, and registers the machine. */

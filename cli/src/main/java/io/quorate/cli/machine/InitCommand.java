@@ -345,8 +345,10 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
   private Admin signIn(MachineFiles files, Machine machine, String user) throws IOException {
     SavedSessions sessions = new SavedSessions(shell, machine.url(), files.authorities());
     String password = PrivateFiles.readSecret(files.path(FirstMachine.PASSWORD));
-    if (user.equals(ADMIN)) {
-      var _ = sessions.signIn("default", ADMIN, password);
+    if (user.equals(ADMIN) && files.exists(FirstMachine.DEFAULT_PASSWORD)) {
+      var _ =
+          sessions.signIn(
+              "default", ADMIN, PrivateFiles.readSecret(files.path(FirstMachine.DEFAULT_PASSWORD)));
     }
     try {
       return sessions.signIn(Principal.SYSTEM_TENANT, user, password).admin();
@@ -370,7 +372,11 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     shell.say(
         "You are signed in as %s, whose password is in %s."
             .formatted(user, files.path(FirstMachine.PASSWORD)));
-    if (!user.equals(ADMIN)) {
+    if (user.equals(ADMIN)) {
+      shell.say(
+          "The tenant default has its own admin, whose password is in %s."
+              .formatted(files.path(FirstMachine.DEFAULT_PASSWORD)));
+    } else {
       shell.say(
           "The old users and API keys work again. To reset a lost password, run: quorate user password admin --tenant system");
     }

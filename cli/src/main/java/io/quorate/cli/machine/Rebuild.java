@@ -12,6 +12,8 @@ import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.internal.v1.SharedConfiguration;
 import io.quorate.model.backup.StoreSummary;
+import io.quorate.model.machine.SharedFile;
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.time.TimeSpan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,6 +69,11 @@ record Rebuild(
     SharedConfiguration.Builder shared = given.toBuilder().removeSettings(READ_ONLY);
     if (rehearses) {
       shared.putSettings(READ_ONLY, "true");
+    }
+    if (!shared.containsFiles(SharedFile.MASTER_KEY.fileName())
+        && !shared.containsSettings("cluster.master_key_command")) {
+      // A cluster of an earlier release may have had none.
+      shared.putFiles(SharedFile.MASTER_KEY.fileName(), MasterKeys.newKey() + "\n");
     }
     if (rehearses && download().isPresent()) {
       shared.removeSettings("backup.directory").removeSettings("backup.s3.bucket");

@@ -4,6 +4,7 @@ import io.quorate.cli.Shell;
 import io.quorate.internal.v1.SecretsRecord;
 import io.quorate.internal.v1.SecretsStatus;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Says what a replacement of the secrets has done, and what it leaves to the operator. */
@@ -56,10 +57,16 @@ record RotationSummary(Shell shell, MachineFiles files, SecretsStatus status) {
 
   /** The job ends all sessions, and may reset passwords. */
   static String signInAdvice(SecretsRecord record, Path passwordFile) {
-    return record.getResetUsersCount() == 0
-        ? "Sign in again."
-        : "Sign in again. Save the new password of %s, which is in %s on the machine that has begun the job."
-            .formatted(String.join(", ", record.getResetUsersList()), passwordFile);
+    List<String> staff =
+        record.getResetUsersList().stream().filter(user -> user.startsWith("system/")).toList();
+    return "Sign in again."
+        + (staff.isEmpty()
+            ? ""
+            : " Save the new password of %s, which is in %s on the machine that has begun the job."
+                .formatted(String.join(", ", staff), passwordFile))
+        + (record.getResetUsersList().contains("default/admin")
+            ? " Give default/admin a new password: quorate user password admin --tenant default"
+            : "");
   }
 
   private void step(String text) {

@@ -55,6 +55,8 @@ record ServerConfigs(MachineFiles files, Machine machine) {
     Map<String, Object> settings = ofNode(shared, zone);
     settings.put("peers." + machine.name(), machine.at(ServerKind.NODE).advertised());
     settings.put("bootstrap.admin_password_hash_file", ADMIN_HASH);
+    // This file is replaced after the founding, so no marker needs to outlive the data.
+    settings.put("bootstrap.marker_dir", files.dataDirectory().resolve("founded").toString());
     settings.put("bootstrap.groups", shared.getSettingsOrDefault("bootstrap.groups", "4"));
     write(ServerKind.NODE, settings);
   }

@@ -80,6 +80,9 @@ record UnfinishedRotation(
     if (record.getResetUsersCount() > 0) {
       files.writePrivate(FirstMachine.PASSWORD, password + "\n");
     }
+    if (record.getResetUsersList().contains("default/admin")) {
+      Files.deleteIfExists(files.path(FirstMachine.DEFAULT_PASSWORD));
+    }
     if (!Files.exists(staged())) {
       return;
     }

@@ -62,10 +62,16 @@ abstract sealed class ServerCommand implements Callable<Integer> {
     @Nullable String resetAdmin;
 
     @Option(
+        names = "--found",
+        description =
+            "Do not start the node. Let the running, empty node found a new cluster, although its nodes may have had one before. Use only to give up all data.")
+    boolean found;
+
+    @Option(
         names = "--found-without",
         paramLabel = "NODES",
         description =
-            "Do not start the node. Let the running, empty node found a new cluster without these peers, such as n4,n5, or without these discovered addresses. Use only if they have no data.")
+            "As --found, but without these peers, such as n4,n5, or without these discovered addresses. Use only if they have no data.")
     @Nullable String foundWithout;
   }
 

@@ -11,6 +11,10 @@ public final class Passwords {
   public static final Argon2Function ARGON2ID =
       Argon2Template.shrink(Argon2Function.getInstance(19_456, 2, 1, 32, Argon2.ID));
 
+  /** A hash that no password matches. Its user can sign in after a reset of the password. */
+  public static final String UNUSABLE_HASH =
+      "$argon2id$v=19$m=19456,t=2,p=1$" + "A".repeat(22) + "$" + "A".repeat(43);
+
   private static final int SALT_BYTES = 16;
 
   /** Omits characters that are easily confused. */

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Entry point of {@code quorate node --config FILE --found-without NODE[,NODE]}, which runs beside
- * a node that waits for its peers. Exits with 2 for invalid arguments or settings, and with 1 if
- * the data directory can't be written.
+ * Entry point of {@code quorate node --config FILE --found} and {@code --found-without}, which run
+ * beside a node that waits for its peers. Exits with 2 for invalid arguments or settings, and with
+ * 1 if the data directory can't be written.
  */
 public final class FoundWithoutMain {
   private static final int FAILED = 1;
@@ -38,13 +38,13 @@ public final class FoundWithoutMain {
         args.stream()
             .flatMap(arg -> arg.startsWith("--") ? Stream.of(arg.split("=", 2)) : Stream.of(arg))
             .toList();
-    if (words.size() != 4
-        || !words.get(0).equals("--config")
-        || !words.get(2).equals("--found-without")) {
-      err.println("usage: quorate node --config FILE --found-without NODE[,NODE]");
+    boolean excuses = words.size() == 4 && words.get(2).equals("--found-without");
+    if (!(excuses || (words.size() == 3 && words.get(2).equals("--found")))
+        || !words.get(0).equals("--config")) {
+      err.println("usage: quorate node --config FILE (--found | --found-without NODE[,NODE])");
       return INVALID_USAGE;
     }
-    List<String> nodeIds = List.of(words.get(3).split(",", -1));
+    List<String> nodeIds = excuses ? List.of(words.get(3).split(",", -1)) : List.of();
     try {
       Path dataDir =
           Settings.read(
@@ -62,9 +62,8 @@ public final class FoundWithoutMain {
       return FAILED;
     }
     err.println(
-        ("The node no longer waits for %s. It founds the cluster when its other peers are empty, and"
-                + " a majority of meta's voters runs. Its /readyz?verbose shows what it still waits for.")
-            .formatted(String.join(", ", nodeIds)));
+        "The node founds a new cluster when the peers that it waits for are empty, and a majority"
+            + " of meta's voters runs. Its /readyz?verbose shows what it still waits for.");
     return 0;
   }
 

@@ -37,10 +37,11 @@ class FirstStartTest {
         Files.writeString(
             directory.resolve("n1.yaml"),
             """
-            cluster: {name: dev, secret_file: secret}
+            cluster: {name: dev, secret_file: secret, master_key: "%s"}
             node: {id: n1, data_dir: data, listen: "127.0.0.1:0", metrics_listen: "127.0.0.1:0"}
             peers: {n1: "127.0.0.1:7101"}
-            """);
+            """
+                .formatted(TestCluster.MASTER_KEY));
     assertThatThrownBy(() -> StorageNode.start(NodeConfigFile.open(file, Map.of())).stop())
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("bootstrap.admin_password_hash_file")

@@ -86,6 +86,35 @@ final class FoundingTest {
   }
 
   @Test
+  void nodesThatHaveAllLostTheirDisksFoundNothingUntilAnOperatorDoes() throws IOException {
+    cluster.startAndAwaitReady();
+    String clusterId = cluster.catalog("n1").getCluster().getClusterId();
+    cluster.stopAll();
+    // The machine of n1 is lost as a whole.
+    for (String lost : List.of("n1", "n2", "n3", "founded/n1")) {
+      DurableFiles.deleteTree(directory.resolve(lost));
+    }
+
+    cluster.startAll();
+
+    awaitReason("has had a cluster", "n1", "n2", "n3");
+    assertThat(cluster.replicas("n1").all()).isEmpty();
+    assertThat(run("--found")).isZero();
+    cluster.awaitReady();
+    assertThat(cluster.catalog("n1").getCluster().getClusterId()).isNotEqualTo(clusterId);
+  }
+
+  @Test
+  void nodesThatCanNotWriteTheirMarkersFoundOnlyOnRequest() {
+    cluster.with("QUORATE_BOOTSTRAP_MARKER_DIR", "secret/below-a-file").startAll();
+    awaitReason("can't tell a first start from a lost disk", "n1", "n2", "n3");
+
+    assertThat(run("--found")).isZero();
+
+    cluster.awaitReady();
+  }
+
+  @Test
   void nodesThatLostTheirDisksOneByOneSayWhatToDo() throws IOException {
     cluster.startAndAwaitReady();
     cluster.stop("n1");
@@ -158,9 +187,12 @@ final class FoundingTest {
   }
 
   private int foundWithout(String nodeId) {
+    return run("--found-without=" + nodeId);
+  }
+
+  private int run(String option) {
     String config = directory.resolve("n1.yaml").toString();
-    return FoundWithoutMain.run(
-        List.of("--config", config, "--found-without", nodeId), Map.of(), System.err);
+    return FoundWithoutMain.run(List.of("--config", config, option), Map.of(), System.err);
   }
 
   private void awaitReason(String reason, String... nodeIds) {

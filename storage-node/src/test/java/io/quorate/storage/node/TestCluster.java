@@ -37,6 +37,9 @@ public final class TestCluster implements AutoCloseable {
 
   public static final String SECRET = "a secret of the test cluster";
 
+  /** The same in all clusters, so that they can read each other's backups. */
+  static final String MASTER_KEY = "bWFzdGVyIGtleSBvZiB0aGUgdGVzdCBjbHVzdGVycy4=";
+
   private final Path directory;
   private final String name;
   private final String bootstrap;
@@ -79,6 +82,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       Files.createDirectories(directory.resolve("backups"));
       Files.writeString(directory.resolve("secret"), SECRET);
+      Files.writeString(directory.resolve("master.key"), MASTER_KEY);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -160,7 +164,7 @@ public final class TestCluster implements AutoCloseable {
       Files.writeString(
           file,
           """
-          cluster: {name: %s, secret_file: secret}
+          cluster: {name: %s, secret_file: secret, master_key_file: master.key}
           node: {id: %s, data_dir: %s, listen: "%s:%s", metrics_listen: "127.0.0.1:%s"}
           %s
           bootstrap: %s

@@ -24,9 +24,14 @@ public final class ClusterFiles {
    *
    * @param nodeAddresses {@code host:port} of each node
    * @param metricsListen where every process serves its metrics
+   * @param isOlderBuild whether an earlier release founds the cluster, which takes one hash
    */
   public void create(
-      int groups, List<String> nodeAddresses, String gatewayListen, String metricsListen)
+      int groups,
+      List<String> nodeAddresses,
+      String gatewayListen,
+      String metricsListen,
+      boolean isOlderBuild)
       throws IOException {
     List<Topology.Service> nodes = new ArrayList<>();
     for (String address : nodeAddresses) {
@@ -34,10 +39,11 @@ public final class ClusterFiles {
     }
     Topology.Service gateway = new Topology.Service(Topology.GATEWAY, gatewayListen, metricsListen);
     Files.createDirectories(layout.directory());
+    // The tests sign in to both tenants with one password.
+    String hash = Passwords.hash(new Secrets(layout).create());
     new Configs(layout)
         .create(
-            new Topology(groups, nodes, gateway, false),
-            Passwords.hash(new Secrets(layout).create()));
+            new Topology(groups, nodes, gateway, false), isOlderBuild ? hash : hash + " " + hash);
   }
 
   /** The configuration of a node, or of the gateways: {@code gateway}. */

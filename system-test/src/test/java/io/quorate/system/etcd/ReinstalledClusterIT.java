@@ -44,6 +44,7 @@ final class ReinstalledClusterIT {
 
       cluster.node("n1").kill();
       Distribution.deleteTree(cluster.data().resolve("n1/data"));
+      Distribution.deleteTree(cluster.data().resolve("n1/founded"));
       cluster.node("n1").restart();
 
       Await.untilTrue("the gateway is not ready", () -> readyz().status() == 503);

@@ -12,8 +12,10 @@ import io.quorate.model.access.Principal;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.placement.Placement;
+import io.quorate.model.secret.Passwords;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.runtime.settings.Secret;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Guard;
 import io.quorate.storage.data.command.Command.Mutation;
@@ -28,8 +30,8 @@ import java.util.List;
  *
  * @param nodes the initial nodes, ascending by id, with the incarnations seen so far
  * @param metaMembers voters of group {@code meta}
- * @param bootstrap its admin password is set for the user {@code admin}, both as staff and as owner
- *     of the tenant {@code default}; without it there are no users
+ * @param bootstrap has the passwords of the two users {@code admin}: staff, and the owner of the
+ *     tenant {@code default}
  */
 public record BootstrapPlan(
     String clusterId,
@@ -74,8 +76,10 @@ public record BootstrapPlan(
     }
     put(puts, CatalogKeys.signingKey(signingKey.getKeyId()), signingKey);
     groups(puts);
-    tenant(puts, Principal.SYSTEM_TENANT_ID, Principal.SYSTEM_TENANT, 0, Role.ADMIN);
-    tenant(puts, DEFAULT_TENANT_ID, DEFAULT_TENANT, bootstrap.defaultShards(), Role.OWNER);
+    tenant(puts, Principal.SYSTEM_TENANT_ID, Principal.SYSTEM_TENANT, 0);
+    admin(puts, Principal.SYSTEM_TENANT_ID, Role.ADMIN, 0);
+    tenant(puts, DEFAULT_TENANT_ID, DEFAULT_TENANT, bootstrap.defaultShards());
+    admin(puts, DEFAULT_TENANT_ID, Role.OWNER, 1);
     Guard empty = new Guard(CatalogKeys.bytes(CatalogKeys.CLUSTER), 0);
     return new CatalogUpdate(List.of(empty), puts);
   }
@@ -96,7 +100,7 @@ public record BootstrapPlan(
     }
   }
 
-  private void tenant(List<Mutation> puts, int id, String name, int shards, Role adminRole) {
+  private void tenant(List<Mutation> puts, int id, String name, int shards) {
     put(
         puts,
         CatalogKeys.tenant(name),
@@ -106,17 +110,22 @@ public record BootstrapPlan(
             .setShards(shards)
             .setCreatedAtMs(nowMs)
             .build());
-    if (bootstrap.adminPasswordHash().isPresent()) {
-      UserRecord user =
-          UserRecord.newBuilder()
-              .setTenantId(id)
-              .setUsername("admin")
-              .setPasswordHash(bootstrap.adminPasswordHash().get().reveal())
-              .addRoles(adminRole.id())
-              .setCreatedAtMs(nowMs)
-              .build();
-      put(puts, CatalogKeys.user(id, "admin"), user);
-    }
+  }
+
+  private void admin(List<Mutation> puts, int tenantId, Role role, int hashIndex) {
+    List<Secret> hashes = bootstrap.adminPasswordHashes();
+    UserRecord user =
+        UserRecord.newBuilder()
+            .setTenantId(tenantId)
+            .setUsername("admin")
+            .setPasswordHash(
+                hashIndex < hashes.size()
+                    ? hashes.get(hashIndex).reveal()
+                    : Passwords.UNUSABLE_HASH)
+            .addRoles(role.id())
+            .setCreatedAtMs(nowMs)
+            .build();
+    put(puts, CatalogKeys.user(tenantId, "admin"), user);
   }
 
   private static void put(List<Mutation> puts, String key, MessageLite message) {

@@ -49,6 +49,7 @@ public final class Founding {
   private final StatusPoll poll;
   private final Supplier<DiscoveredNodes> discovered;
   private final FoundingOverride override;
+  private final FoundingMarker marker;
   private final Runnable openMeta;
   private final QuietPeriod quietPeriod = new QuietPeriod();
   private volatile String reason;
@@ -75,6 +76,7 @@ public final class Founding {
     this.discovered = discovered;
     this.openMeta = openMeta;
     this.override = new FoundingOverride(directory.path());
+    this.marker = new FoundingMarker(config.node().id(), config.bootstrap().markerDir());
     StatusRequest request = StatusRequest.getDefaultInstance();
     this.poll =
         new StatusPoll(
@@ -97,6 +99,9 @@ public final class Founding {
     peers
         .recentMember()
         .ifPresent(hello -> status.addFindings(MemberCallFinding.of(config.node().id(), hello)));
+    if (waitingFor().isPresent()) {
+      marker.finding().ifPresent(status::addFindings);
+    }
     if (config.founders().isPresent() && status.getClusterId().isEmpty()) {
       status.putSharedSettings(DiscoveryRule.VIEW, discoveryRule().view());
     }
@@ -122,6 +127,9 @@ public final class Founding {
     }
     NodeIdentity self = directory.identity();
     if (!self.isEmpty()) {
+      if (config.initialNodes().contains(self.nodeId())) {
+        marker.write();
+      }
       // With a cluster id, only the data directory or the catalog says whether this node has meta.
       if (self.clusterId().isEmpty() && config.metaMembers().contains(self.nodeId())) {
         openMeta.run();
@@ -148,6 +156,13 @@ public final class Founding {
         config.founders().isPresent()
             ? discoveryRule().decide(rule, answers.join(), peers.recentMember())
             : rule.decide(answers.join(), peers.recentMember());
+    if (decision instanceof FoundingRule.Found && !override.exists()) {
+      decision =
+          marker
+              .objection(answers.join().values())
+              .<FoundingRule.Decision>map(rule::waiting)
+              .orElse(decision);
+    }
     if (config.peers().size() > 1 || config.founders().isPresent()) {
       decision = quietPeriod.apply(decision, System.nanoTime());
     }

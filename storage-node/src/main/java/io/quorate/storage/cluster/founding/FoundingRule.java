@@ -76,8 +76,8 @@ record FoundingRule(NodeIdentity self, List<String> metaMembers, Set<String> exc
       return waiting(
           String.join(", and ", members)
               + ". If this node had data, bring its data directory back, or run quorate cluster rejoin. To"
-              + " found a new cluster, stop all nodes, empty all their data directories, and only"
-              + " then start them again");
+              + " found a new cluster, stop all nodes, empty all their data directories, start them"
+              + " again, and run quorate node --config FILE --found on one");
     }
     if (!outdated.isEmpty()) {
       return waiting(

@@ -114,22 +114,30 @@ public record NodeConfig(
   }
 
   /**
-   * Settings for the bootstrap of a new cluster. Later starts ignore them.
+   * Settings for the bootstrap of a new cluster. Later starts only write the marker.
    *
    * @param groups data groups {@code g1..gN}, in addition to {@code meta}
    * @param defaultShards shards of the tenant {@code default}, a power of two
    * @param replicas voters of a data group, if there are enough nodes: 1, 3 or 5
-   * @param adminPasswordHash Argon2id in PHC form
+   * @param adminPasswordHashes Argon2id in PHC form: for the tenant {@code system}, and optionally
+   *     for {@code default}
+   * @param markerDir has a file for each initial node that has had a cluster
    */
   public record Bootstrap(
-      int groups, int defaultShards, int replicas, Optional<Secret> adminPasswordHash) {
+      int groups,
+      int defaultShards,
+      int replicas,
+      List<Secret> adminPasswordHashes,
+      Path markerDir) {
     public Bootstrap {
+      adminPasswordHashes = List.copyOf(adminPasswordHashes);
       if (Integer.bitCount(defaultShards) != 1) {
         throw new ConfigException("bootstrap.default_shards must be a power of two");
       }
-      if (adminPasswordHash.filter(hash -> !hash.reveal().startsWith("$argon2")).isPresent()) {
+      if (adminPasswordHashes.size() > 2
+          || adminPasswordHashes.stream().anyMatch(hash -> !hash.reveal().startsWith("$argon2"))) {
         throw new ConfigException(
-            "bootstrap.admin_password_hash is not an Argon2 hash; create one with `quorate"
+            "bootstrap.admin_password_hash is not an Argon2 hash, or two of them; create one with `quorate"
                 + " hash-password`");
       }
       if (replicas != 1 && replicas != 3 && replicas != 5) {
@@ -248,7 +256,7 @@ public record NodeConfig(
    */
   public void requireSignIn(String clusterId) {
     if (clusterId.isEmpty()
-        && bootstrap.adminPasswordHash().isEmpty()
+        && bootstrap.adminPasswordHashes().isEmpty()
         && metaMembers().contains(node.id())) {
       throw new ConfigException(
           "a new cluster needs a first password: write one to a file, run"

@@ -73,9 +73,15 @@ public final class NodeConfigFile {
               .means("Voters of each group of tenants: 1, 3 or 5, if there are that many"),
           Setting.text(
               "bootstrap.admin_password_hash_file",
-              "File with the first password, as `quorate hash-password` prints it"),
+              "File with the first passwords of `admin`, as `quorate hash-password` prints them: a line for the tenant `system`, and one for `default`."
+                  + " Without the second, `default` has no usable password, unless the node listens on loopback"),
           Setting.secret(
-              "bootstrap.admin_password_hash", "The password hash itself, instead of a file"),
+              "bootstrap.admin_password_hash", "The password hashes themselves, instead of a file"),
+          Setting.text(
+              "bootstrap.marker_dir",
+              "founded",
+              "Directory in which an initial node notes that it has a cluster, so that it founds no other after losing its data."
+                  + " Keep it on another disk than `node.data_dir`"),
           Setting.number("raft.election_timeout_ms", ELECTION_TIMEOUT_MS, 100, 60_000)
               .means("Time without a leader after which a replica starts an election"),
           Setting.number("raft.heartbeat_ms", 0, 0, 20_000)
@@ -203,9 +209,21 @@ public final class NodeConfigFile {
     return Settings.read(file, environment, SETTINGS, NodeConfigFile::config);
   }
 
-  /** Reads a configuration file that can be reloaded later. */
+  /** Reads the configuration file of a node that starts. It can be reloaded later. */
   public static LiveConfig<NodeConfig> open(Path file, Map<String, String> environment) {
-    return LiveConfig.open(file, environment, SETTINGS, NodeConfigFile::config);
+    return LiveConfig.open(file, environment, SETTINGS, NodeConfigFile::configOfServer);
+  }
+
+  /** Other commands need no master key, so that they can read the unencrypted backups of a node. */
+  private static NodeConfig configOfServer(Settings settings) {
+    NodeConfig config = config(settings);
+    if (config.cluster().masterKeys().keys().isEmpty()) {
+      throw new ConfigException(
+          "cluster.master_key_file is missing: a node needs a master key to encrypt backups and"
+              + " signing keys. If the cluster has none, create one with `openssl rand -base64 32 >"
+              + " master.key`, and give that file to all gateways first, and then to all nodes");
+    }
+    return config;
   }
 
   /**
@@ -268,11 +286,7 @@ public final class NodeConfigFile {
                 new NodeConfig.Join(
                     DiscoverySettings.sources(settings, "join.addresses"),
                     settings.secret("join.token_file", 1))),
-        new NodeConfig.Bootstrap(
-            settings.integer("bootstrap.groups"),
-            settings.integer("bootstrap.default_shards"),
-            settings.integer("bootstrap.replicas"),
-            passwordHash(settings)),
+        bootstrap(settings, listen),
         new NodeConfig.Raft(
             settings.integer("raft.election_timeout_ms"),
             settings.number("raft.snapshot_log_bytes"),
@@ -365,6 +379,23 @@ public final class NodeConfigFile {
     }
     throw new ConfigException(
         "backup.s3.endpoint is \"" + text + "\"; it must be like https://s3.example.org");
+  }
+
+  private static NodeConfig.Bootstrap bootstrap(Settings settings, HostPort listen) {
+    List<Secret> hashes =
+        passwordHash(settings).stream()
+            .flatMap(lines -> Stream.of(lines.reveal().strip().split("\\s+", -1)))
+            .map(Secret::new)
+            .toList();
+    return new NodeConfig.Bootstrap(
+        settings.integer("bootstrap.groups"),
+        settings.integer("bootstrap.default_shards"),
+        settings.integer("bootstrap.replicas"),
+        // A development cluster has one password for both tenants.
+        hashes.size() == 1 && listen.isLoopback()
+            ? List.of(hashes.getFirst(), hashes.getFirst())
+            : hashes,
+        settings.path("bootstrap.marker_dir"));
   }
 
   private static Optional<Secret> passwordHash(Settings settings) {

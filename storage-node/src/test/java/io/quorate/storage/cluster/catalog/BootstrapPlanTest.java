@@ -12,11 +12,13 @@ import io.quorate.model.access.Principal;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.routing.RoutingTable;
 import io.quorate.model.routing.TenantRoute.GroupShards;
+import io.quorate.model.secret.Passwords;
 import io.quorate.runtime.settings.Secret;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Mutation;
 import io.quorate.storage.platform.config.NodeConfig;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -81,7 +83,8 @@ class BootstrapPlanTest {
         .containsOnly(Map.entry("default", 2), Map.entry("system", Principal.SYSTEM_TENANT_ID));
     assertThat(user(plan, 1).getRolesList()).containsExactly("admin");
     assertThat(user(plan, 2).getRolesList()).containsExactly("owner");
-    assertThat(user(plan, 2).getPasswordHash()).isEqualTo("$argon2id$x");
+    assertThat(user(plan, 1).getPasswordHash()).isEqualTo("$argon2id$x");
+    assertThat(user(plan, 2).getPasswordHash()).isEqualTo(Passwords.UNUSABLE_HASH);
     assertThat(view.toString()).doesNotContain("argon2id");
   }
 
@@ -112,7 +115,8 @@ class BootstrapPlanTest {
         "dev",
         records,
         List.of("n1", "n2", "n3"),
-        new NodeConfig.Bootstrap(groups, shards, 3, Optional.of(new Secret("$argon2id$x"))),
+        new NodeConfig.Bootstrap(
+            groups, shards, 3, List.of(new Secret("$argon2id$x")), Path.of("founded")),
         SigningKeyRecord.newBuilder().setKeyId("k1").build(),
         1_000);
   }

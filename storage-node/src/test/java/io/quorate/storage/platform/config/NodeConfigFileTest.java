@@ -11,10 +11,12 @@ import io.quorate.model.secret.MasterKeySource;
 import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.runtime.settings.Secret;
 import io.quorate.runtime.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -223,11 +225,36 @@ class NodeConfigFileTest {
   }
 
   @Test
+  void theTenantsShareAFirstPasswordOnlyOnLoopback() throws IOException {
+    Map<String, String> two =
+        Map.of("QUORATE_BOOTSTRAP_ADMIN_PASSWORD_HASH", "$argon2a\n$argon2b\n");
+
+    assertThat(hashes(RELEASED, Map.of())).containsExactly("$argon2id$abc");
+    assertThat(hashes(RELEASED, two)).containsExactly("$argon2a", "$argon2b");
+    assertThat(hashes(GOOD, two)).containsExactly("$argon2a", "$argon2b");
+    assertThat(hashes(GOOD, Map.of())).containsExactly("$argon2id$abc", "$argon2id$abc");
+  }
+
+  private List<String> hashes(String yaml, Map<String, String> environment) throws IOException {
+    return read(yaml, environment).bootstrap().adminPasswordHashes().stream()
+        .map(Secret::reveal)
+        .toList();
+  }
+
+  @Test
+  void aNodeDoesNotStartWithoutAMasterKey() throws IOException {
+    Path file = Files.writeString(directory.resolve("keyless.yaml"), GOOD);
+
+    assertThatThrownBy(() -> NodeConfigFile.open(file, Map.of()))
+        .hasMessageContainingAll("cluster.master_key_file is missing", "openssl rand -base64 32");
+  }
+
+  @Test
   void takesTheFirstPasswordsHashFromAFile() throws IOException {
     Files.writeString(directory.resolve("admin.hash"), "$argon2id$file\n");
     String key = "admin_password_hash_file: admin.hash";
     NodeConfig config = read(GOOD.replace("admin_password_hash: \"$argon2id$abc\"", key), Map.of());
-    assertThat(config.bootstrap().adminPasswordHash().orElseThrow().reveal())
+    assertThat(config.bootstrap().adminPasswordHashes().getFirst().reveal())
         .isEqualTo("$argon2id$file");
     assertThatThrownBy(() -> read(GOOD.replace("$argon2id$abc", "a password"), Map.of()))
         .hasMessageContaining("quorate hash-password")

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 class NodeReloadTest {
   private static final String BASE =
       """
-      cluster: {name: prod, secret_file: secret}
+      cluster: {name: prod, secret_file: secret, master_key_file: master.key}
       node: {id: n1, data_dir: data, listen: "127.0.0.1:7101", metrics_listen: "127.0.0.1:7201"}
       peers: {n1: "127.0.0.1:7101"}
       """;
@@ -40,6 +40,7 @@ class NodeReloadTest {
   @BeforeEach
   void open() throws IOException {
     Files.writeString(directory.resolve("secret"), "a secret of the test cluster");
+    Files.writeString(directory.resolve("master.key"), OTHER_KEY);
     live = NodeConfigFile.open(write(""), Map.of());
   }
 
@@ -132,7 +133,7 @@ class NodeReloadTest {
     SettingsReport report = reload("backup.owner_restores: 1\ncluster.master_key: " + KEY);
 
     assertThat(report.getNeedsRestartList()).extracting(Change::getAfter).containsExactly("***");
-    assertThat(live.get().backup().keys().keys()).isEmpty();
+    assertThat(live.get().backup().keys().keyIds()).isEqualTo(MasterKeys.parse(OTHER_KEY).keyIds());
   }
 
   @Test
@@ -144,7 +145,7 @@ class NodeReloadTest {
     assertThat(reload(command).getAppliedList()).isEmpty();
 
     assertThat(runs).hasContent("run");
-    assertThat(live.get().backup().keys().keys()).isPresent();
+    assertThat(live.get().backup().keys().keyIds()).isEqualTo(MasterKeys.parse(KEY).keyIds());
   }
 
   @Test
@@ -162,7 +163,7 @@ class NodeReloadTest {
     reload("backup.key_command: echo " + KEY);
 
     assertThat(reload("cluster.master_key: " + KEY).getRejection()).contains("restart");
-    assertThat(live.get().backup().keys().keys()).isPresent();
+    assertThat(live.get().backup().keys().keyIds()).isEqualTo(MasterKeys.parse(KEY).keyIds());
   }
 
   @Test

@@ -115,6 +115,18 @@ final class ChartTest {
   }
 
   @Test
+  void nodesMayFoundAClusterOnlyWithAPermissionThatTemplatesLack(@TempDir Path copy)
+      throws IOException {
+    Chart chart = Chart.renderWithHooks(copy);
+
+    assertThat(tree(chart, "StatefulSet", "quorate-node").findValues("configMapKeyRef"))
+        .map(reference -> reference.path("name").asText() + " " + reference.path("optional"))
+        .containsExactly("quorate-founding true");
+    assertThat(chart.objects())
+        .noneMatch(object -> Chart.map(object.get("metadata")).containsValue("quorate-founding"));
+  }
+
+  @Test
   void theHooksAreValid(@TempDir Path copy) throws Exception {
     for (Map<String, Object> object : Chart.renderWithHooks(copy).objects()) {
       judge(object);

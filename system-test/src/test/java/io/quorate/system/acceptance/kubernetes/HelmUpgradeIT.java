@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
@@ -211,8 +212,13 @@ final class HelmUpgradeIT {
   private List<JsonNode> specs() throws Exception {
     String apps = "/apis/apps/v1/namespaces/" + namespace;
     String network = "/apis/networking.k8s.io/v1/namespaces/" + namespace;
+    JsonNode nodes = PLANE.call("GET", apps + "/statefulsets/quorate-node", "").path("spec");
+    // This variable has a value only during an installation.
+    ((ArrayNode) nodes.at("/template/spec/containers/0/env"))
+        .removeIf(
+            variable -> variable.path("name").asText().equals("QUORATE_BOOTSTRAP_MARKER_DIR"));
     return List.of(
-        PLANE.call("GET", apps + "/statefulsets/quorate-node", "").path("spec"),
+        nodes,
         PLANE.call("GET", apps + "/deployments/quorate-gateway", "").path("spec"),
         PLANE.call("GET", network + "/networkpolicies/quorate-node", "").path("spec"));
   }

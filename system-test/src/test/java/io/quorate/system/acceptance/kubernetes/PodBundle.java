@@ -104,7 +104,7 @@ record PodBundle(ControlPlane plane, Path work, JsonNode pod) {
     }
   }
 
-  private Map<String, Object> process(JsonNode container) {
+  private Map<String, Object> process(JsonNode container) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     container.path("command").forEach(word -> command.add(word.asText()));
     if (command.isEmpty()) {
@@ -131,7 +131,7 @@ record PodBundle(ControlPlane plane, Path work, JsonNode pod) {
   }
 
   /** As Kubernetes resolves it: a variable can name those before it. */
-  private List<String> environment(JsonNode container) {
+  private List<String> environment(JsonNode container) throws IOException, InterruptedException {
     Map<String, String> environment = new LinkedHashMap<>(Supervisor.marks());
     environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
     environment.put("KUBERNETES_SERVICE_PORT", Integer.toString(plane.port()));
@@ -141,12 +141,28 @@ record PodBundle(ControlPlane plane, Path work, JsonNode pod) {
     for (JsonNode variable : container.path("env")) {
       boolean isName = variable.findPath("fieldPath").asText().equals("metadata.name");
       String value = isName ? name() : variable.path("value").asText();
+      JsonNode optional = variable.at("/valueFrom/configMapKeyRef");
+      if (!optional.isMissingNode()) {
+        value = valueOf(optional);
+        if (value.isEmpty()) {
+          continue;
+        }
+      }
       for (Map.Entry<String, String> known : environment.entrySet()) {
         value = value.replace("$(" + known.getKey() + ")", known.getValue());
       }
       environment.put(variable.path("name").asText(), value);
     }
     return environment.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
+  }
+
+  /** The value of a ConfigMap's key; empty if there is none. */
+  private String valueOf(JsonNode reference) throws IOException, InterruptedException {
+    String query = "configmaps?fieldSelector=metadata.name%3D" + reference.path("name").asText();
+    return plane
+        .call("GET", NAMESPACE + query, "")
+        .at("/items/0/data/" + reference.path("key").asText())
+        .asText();
   }
 
   private void put(Path file, byte[] content) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorate.system.acceptance.manual;
 
+import io.quorate.model.secret.MasterKeys;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
@@ -33,6 +34,7 @@ final class DiscoveredCluster {
     Distribution.deleteTree(directory);
     Files.createDirectories(directory);
     write("secret", "a secret of the test cluster");
+    write("master.key", MasterKeys.newKey());
     write("password", "the password of the first user");
     write("hash", cli("hash-password", "--password-file", path("password")));
     cli("certs", "ca", "--dir", path("certs"));
@@ -61,7 +63,12 @@ final class DiscoveredCluster {
             .formatted(isGateway ? "upstream_tls" : "tls", id, id);
     write(
         id + ".yaml",
-        String.join("\n", "cluster: {name: prod, secret_file: secret}", own, tls, discovery));
+        String.join(
+            "\n",
+            "cluster: {name: prod, secret_file: secret, master_key_file: master.key}",
+            own,
+            tls,
+            discovery));
   }
 
   void issue(String kind, String name, String ip) {

@@ -27,7 +27,7 @@ final class InitRecoverIT {
   private static final String STOP = "systemctl stop quorate-node quorate-gateway";
   private static final String RECOVER = "quorate init --recover recovery.json";
   private static final String LOGIN =
-      "quorate login https://127.0.0.1:%s --ca etc/quorate/ca.pem --user admin --password-file ../a/etc/quorate/admin.password";
+      "quorate login https://127.0.0.1:%s --ca etc/quorate/ca.pem --user admin --password-file ../a/etc/quorate/default.password";
 
   @TempDir Path home;
   private LocalMachines machines;

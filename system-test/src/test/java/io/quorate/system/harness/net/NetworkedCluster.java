@@ -191,8 +191,10 @@ public final class NetworkedCluster implements AutoCloseable {
   }
 
   private void launch() throws IOException, InterruptedException {
-    files.create(options.groups(), nodeAddresses(), "0.0.0.0:" + GATEWAY_PORT, METRICS);
-    if (options.nodeEnvironment().containsKey(LIB)) {
+    boolean isOlderBuild = options.nodeEnvironment().containsKey(LIB);
+    files.create(
+        options.groups(), nodeAddresses(), "0.0.0.0:" + GATEWAY_PORT, METRICS, isOlderBuild);
+    if (isOlderBuild) {
       // Which the first release did not know.
       for (String id : nodeIds()) {
         Path config = files.config(id);

@@ -3,15 +3,19 @@ package io.quorate.storage.control.admin.access;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.model.access.Principal;
+import io.quorate.model.secret.Passwords;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The users that {@code quorate init} has given the password in {@code admin.password}. Pure. */
+/** The users that {@code quorate init} has given a password that is in a machine's file. Pure. */
 public final class FirstPasswords {
   private FirstPasswords() {}
 
-  /** Replaces those passwords that were never changed, and returns their users as tenant/user. */
+  /**
+   * Replaces those passwords that were never changed, and returns their users as tenant/user. The
+   * one in the tenant {@code default} becomes unusable, because it must not open {@code system}.
+   */
   public static List<String> replace(String hash, CatalogTransaction catalog) {
     List<String> replaced = new ArrayList<>();
     for (String name : List.of(Principal.SYSTEM_TENANT, "default")) {
@@ -21,7 +25,8 @@ public final class FirstPasswords {
             new Identity(tenant, catalog)
                 .put(
                     user.toBuilder()
-                        .setPasswordHash(hash)
+                        .setPasswordHash(
+                            name.equals(Principal.SYSTEM_TENANT) ? hash : Passwords.UNUSABLE_HASH)
                         .setPasswordSetAtMs(user.getCreatedAtMs())
                         .build());
             replaced.add(name + "/" + user.getUsername());

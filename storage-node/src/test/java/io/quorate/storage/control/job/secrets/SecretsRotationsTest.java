@@ -12,10 +12,12 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RotationPlan;
 import io.quorate.internal.v1.SecretsStage.Phase;
 import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.machine.MachineTokens;
 import io.quorate.model.secret.MasterKeys;
+import io.quorate.model.secret.Passwords;
 import io.quorate.storage.service.machine.SecretsFindings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -236,6 +238,22 @@ final class SecretsRotationsTest {
     assertThat(cluster.now().listWritten(CatalogKeys.USERS, UserRecord.parser()))
         .extracting(UserRecord::getPasswordHash)
         .containsExactly("new", "old", "old");
+  }
+
+  @Test
+  void theTenantDefaultDoesNotGetTheNewPasswordOfSystem() {
+    cluster.records.put(
+        CatalogKeys.tenant("default"),
+        TenantRecord.newBuilder().setTenantId(2).setName("default").build());
+    cluster.records.put(
+        CatalogKeys.user(2, "admin"),
+        UserRecord.newBuilder().setTenantId(2).setUsername("admin").setPasswordHash("old").build());
+
+    cluster.begin(cluster.plan("h3").setPasswordHash("new"));
+
+    assertThat(cluster.now().listWritten(CatalogKeys.USERS, UserRecord.parser()))
+        .extracting(UserRecord::getPasswordHash)
+        .containsExactly(Passwords.UNUSABLE_HASH);
   }
 
   private List<String> findings() {
