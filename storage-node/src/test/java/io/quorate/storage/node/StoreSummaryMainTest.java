@@ -8,6 +8,7 @@ import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,8 @@ final class StoreSummaryMainTest {
 
   @Test
   void aClusterWithoutAKeyHasNoRetiredOne() throws IOException {
-    backUp("", "plain", 2020);
+    backUp(current, "plain", 2020);
+    TestKeys.removeEncryption(store(current), directory.resolve("plain"), PART);
 
     assertThat(StoreSummaryMain.summarize(store("")).underRetiredKeys()).isEmpty();
   }

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -51,7 +50,7 @@ record BackupDirectory(BackupFiles files, String backupId, Authenticator authent
    * @param keys authenticate the manifest
    * @return false if they were there already
    */
-  boolean complete(BackupInfo manifest, Map<String, byte[]> sums, Optional<MasterKeys> keys)
+  boolean complete(BackupInfo manifest, Map<String, byte[]> sums, MasterKeys keys)
       throws IOException {
     if (isComplete()) {
       // Another leader of meta has completed it already, unless the id is reused.
@@ -65,10 +64,7 @@ record BackupDirectory(BackupFiles files, String backupId, Authenticator authent
     Map<String, String> texts = new HashMap<>();
     sums.forEach((file, sum) -> texts.put(file, HexFormat.of().formatHex(sum)));
     byte[] members = ApiJson.MAPPER.writeValueAsBytes(manifest);
-    byte[] json =
-        keys.isEmpty()
-            ? members
-            : Manifest.sign(manifest, members, texts, keys.get(), signers(manifest, keys.get()));
+    byte[] json = Manifest.sign(manifest, members, texts, keys, signers(manifest, keys));
     StringBuilder lines = new StringBuilder(sum(Sha256.of(json), MANIFEST));
     for (BackupInfo.Part part : manifest.parts()) {
       lines.append(sum(sums.getOrDefault(part.file(), new byte[0]), part.file()));

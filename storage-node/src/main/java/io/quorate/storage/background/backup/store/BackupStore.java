@@ -50,7 +50,7 @@ public final class BackupStore implements StoredBackups {
 
   private static final int CACHE_BYTES = 16 << 20;
 
-  /** Stands for the key of a node that writes files without encryption. */
+  /** Stands for the key of an unencrypted file, and of an earlier release's node that has none. */
   public static final String NO_KEY = "none";
 
   /** About the heap of one tenant, part or history in a manifest. */
@@ -217,14 +217,9 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Empty if nothing can be authenticated, because the cluster has no key. */
+  /** Empty if nothing can be authenticated, because a command reads the store without a key. */
   Optional<StoreAuthenticator> authenticator() {
-    Optional<MasterKeys> keys = keys();
-    if (keys.isEmpty() && !isAccepted(NO_KEY)) {
-      throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
-          "the node can't authenticate backups, because it has no backup key, and other nodes have one: give all nodes the same backup.key_file, and run quorate cluster reload");
-    }
-    return keys.map(own -> new StoreAuthenticator(this, own, backend.inventory(), trust));
+    return keys().map(own -> new StoreAuthenticator(this, own, backend.inventory(), trust));
   }
 
   boolean isAccepted(String keyId) {
@@ -335,11 +330,8 @@ public final class BackupStore implements StoredBackups {
     String keyId = keyIds().get(0);
     if (!isAccepted(keyId)) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
-          "the node writes nothing to the backup store, because %s: give all nodes the same backup.key_file, and run quorate cluster reload"
-              .formatted(
-                  keyId.equals(NO_KEY)
-                      ? "it has no backup key, and other nodes have one"
-                      : "other nodes lack its backup key " + keyId));
+          "the node writes nothing to the backup store, because other nodes lack its backup key %s: give all nodes the same backup.key_file, and run quorate cluster reload"
+              .formatted(keyId));
     }
   }
 
@@ -351,7 +343,7 @@ public final class BackupStore implements StoredBackups {
   public void complete(BackupInfo manifest, Map<String, byte[]> sums) {
     BackupDirectory directory = directory(manifest.backupId());
     requireAcceptedKey();
-    if (access(() -> directory.complete(manifest, sums, keys()))) {
+    if (access(() -> directory.complete(manifest, sums, keys().orElseThrow()))) {
       cleanUp(() -> directory.deleteOtherParts(sums.keySet()));
       cleanUp(() -> files().deleteUncommitted(manifest.backupId()));
     }

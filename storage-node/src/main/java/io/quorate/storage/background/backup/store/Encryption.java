@@ -54,16 +54,13 @@ record Encryption(MasterKeySource keys) {
   record Opened(SeekableByteChannel plaintext, Header header) {}
 
   /**
-   * Returns an encrypting stream, or the file itself when there are no master keys.
+   * Returns an encrypting stream.
    *
    * @param name the backup and file name
    */
   OutputStream encrypt(OutputStream file, String name, boolean needsMac) throws IOException {
-    if (keys.keys().isEmpty()) {
-      return file;
-    }
     byte[] key = RandomBytes.of(KEY_BYTES);
-    byte[] sealed = keys.keys().get().seal(sealName(name, needsMac), key);
+    byte[] sealed = keys.keys().orElseThrow().seal(sealName(name, needsMac), key);
     file.write(
         ByteBuffer.allocate(HEAD_BYTES)
             .putLong(needsMac ? MAGIC_WITH_MAC : MAGIC)

@@ -39,7 +39,7 @@ record BackupExport(BackupStore store, String backupId) {
           "a group's backup can't be downloaded with a key of your own, because that file could not"
               + " be restored: omit the key (--key-file), or download a backup of a tenant or the cluster");
     }
-    MasterKeys keys = callerKey.or(store::keys).orElseThrow(() -> withoutKey(backup));
+    MasterKeys keys = callerKey.or(store::keys).orElseThrow();
     byte[] manifest = ApiJson.MAPPER.writeValueAsBytes(backup);
     Map<String, String> sums = store.sums(backupId);
     long bytes = Integer.BYTES + (long) manifest.length;
@@ -61,13 +61,6 @@ record BackupExport(BackupStore store, String backupId) {
             copy(part, sums.getOrDefault(part.file(), ""), out);
           }
         });
-  }
-
-  private static QuorateException withoutKey(BackupInfo backup) {
-    return ErrorCode.BACKUP_KEY_UNKNOWN.error(
-        "a backup file is always encrypted, and this cluster has no backup key: set"
-            + " backup.key_file on all nodes"
-            + (backup.group() == null ? ", or download with a key of your own (--key-file)" : ""));
   }
 
   private SeekableByteChannel open(BackupInfo.Part part) throws IOException {

@@ -6,7 +6,6 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupPart;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
@@ -17,6 +16,7 @@ import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupStoreTest;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
@@ -44,7 +44,7 @@ class ArchiverTest {
   /** The group's leader was upgraded after the backup, and the other nodes were not. */
   @Test
   void changesThatWereArchivedDuringAnUpgradeAreNotLeftOut() throws Exception {
-    BackupStore store = new BackupStore(new DirectoryFiles(directory), MasterKeySource.NONE);
+    BackupStore store = new BackupStore(new DirectoryFiles(directory), TestKeys.KEY);
     try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
       BackupPart part =
           new BackupWriter(
@@ -95,7 +95,7 @@ class ArchiverTest {
   /** A lag of half an hour would release the history, and leave a gap in the archive. */
   @Test
   void aClockThatJumpsAheadIsNoLag() throws Exception {
-    BackupStore store = new BackupStore(new DirectoryFiles(directory), MasterKeySource.NONE);
+    BackupStore store = new BackupStore(new DirectoryFiles(directory), TestKeys.KEY);
     AtomicLong wallMs = new AtomicLong(System.currentTimeMillis());
     try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
       Archiver archiver =
@@ -116,7 +116,7 @@ class ArchiverTest {
 
   @Test
   void oldChangesAreDeletedAfterTheClockHasGoneBack() throws Exception {
-    BackupStore store = new BackupStore(new DirectoryFiles(directory), MasterKeySource.NONE);
+    BackupStore store = new BackupStore(new DirectoryFiles(directory), TestKeys.KEY);
     ChangeArchive archive = new ChangeArchive(store, "c1c2c3c4", "g1");
     long nowMs = System.currentTimeMillis();
     try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
@@ -159,8 +159,7 @@ class ArchiverTest {
   @Test
   void aLiveKeyOfAGroupThatHadAnOutageIsNotStoredAsExpired() throws Exception {
     BackupStore store =
-        new BackupStore(
-            new BackupConfig(Optional.of(directory), Optional.empty(), MasterKeySource.NONE));
+        new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), TestKeys.KEY));
     ChangeArchive archive = new ChangeArchive(store, "c1c2c3c4", "g1");
     List<Row> stored = new ArrayList<>();
     long startMs = System.currentTimeMillis();

@@ -13,7 +13,6 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ManualBackup;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.model.catalog.CatalogKeys;
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.GroupHarness;
 import io.quorate.storage.background.backup.files.CountingFiles;
@@ -22,6 +21,7 @@ import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupStoreTest;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.Position;
@@ -79,8 +79,7 @@ class BackupCompletionTest {
   }
 
   private BackupStore reopened() {
-    return new BackupStore(
-        new BackupConfig(Optional.of(home), Optional.empty(), MasterKeySource.NONE));
+    return new BackupStore(new BackupConfig(Optional.of(home), Optional.empty(), TestKeys.KEY));
   }
 
   /** A scheduled backup whose part is written; without a cut, as an earlier version began it. */
@@ -382,7 +381,7 @@ class BackupCompletionTest {
     List<Integer> requests = new ArrayList<>();
     for (int jobId = 1; jobId <= 20; jobId++) {
       CountingFiles files = new CountingFiles(home);
-      store = new BackupStore(files, MasterKeySource.NONE);
+      store = new BackupStore(files, TestKeys.KEY);
       var _ = made(job(jobId, true));
       requests.add(files.requests);
     }

@@ -13,7 +13,6 @@ import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.MoveCodec;
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -32,6 +31,7 @@ import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupStoreTest;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.GroupPart;
@@ -78,7 +78,7 @@ class PointInTimeTest {
   void open() throws IOException {
     home = Files.createDirectory(directory.resolve("store"));
     files = new CountingFiles(home);
-    store = new BackupStore(files, MasterKeySource.NONE);
+    store = new BackupStore(files, TestKeys.KEY);
     cluster = image();
     backup = cluster.backup();
   }
@@ -689,7 +689,7 @@ class PointInTimeTest {
   @Test
   void aKeptArchiveIsRead() throws Exception {
     Path kept = Path.of(PointInTimeTest.class.getResource("archive-format-2").toURI());
-    store = new BackupStore(new DirectoryFiles(kept), MasterKeySource.NONE);
+    store = new BackupStore(new DirectoryFiles(kept), TestKeys.KEY);
     backup = ApiJson.MAPPER.readValue(kept.resolve("manifest.json").toFile(), BackupInfo.class);
     assertThat(restored(START + 3_000)).isEqualTo("[a] at 3000");
     assertThat(restored(LATEST)).isEqualTo("[a, b] at 5000");

@@ -11,7 +11,6 @@ import io.quorate.client.admin.RestorableTimes;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.backup.BackupOwners;
 import io.quorate.model.backup.UploadIds;
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.time.Timestamps;
 import io.quorate.storage.background.backup.check.ArchiveCheck;
 import io.quorate.storage.background.backup.files.BackupFiles;
@@ -20,6 +19,7 @@ import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.background.backup.survey.StoreSurvey;
 import io.quorate.storage.background.backup.survey.SurveyedCluster;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -55,8 +55,7 @@ class StoreSurveyTest {
   void open() throws IOException {
     store =
         new BackupStore(
-            new DirectoryFiles(Files.createDirectory(directory.resolve("store"))),
-            MasterKeySource.NONE);
+            new DirectoryFiles(Files.createDirectory(directory.resolve("store"))), TestKeys.KEY);
     cluster = new ArchivedCluster(directory.resolve("groups"), store, START);
     store.keepLedger(() -> cluster.nowMs);
     survey = new StoreSurvey(store, BackgroundThrottle.unlimited(), () -> false);

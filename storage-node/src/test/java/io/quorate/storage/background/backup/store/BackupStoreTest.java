@@ -43,10 +43,10 @@ public abstract class BackupStoreTest {
     Files.writeString(directory.resolve(ID).resolve("g2-n1-1.qsnap.tmp"), "its node crashed");
 
     write(ID, "2026-12-31T00:00:00Z");
-    write("other-20261230-3f9a1c-9", "2026-12-30T00:00:00Z");
+    write("acme-20261230-3f9a1c-9", "2026-12-30T00:00:00Z");
     assertThat(store.list())
         .extracting(BackupInfo::backupId)
-        .containsExactly(ID, "other-20261230-3f9a1c-9");
+        .containsExactly(ID, "acme-20261230-3f9a1c-9");
     assertThat(files(ID))
         .containsExactly("SHA256SUMS", "g1-n2-2.qsnap", "g2-n3-3.qsnap", "manifest.json");
 
@@ -100,7 +100,7 @@ public abstract class BackupStoreTest {
     write(ID, "2026-12-31T00:00:00Z");
     Path home = directory.resolve(ID);
     assertThat(Files.readString(home.resolve("manifest.json")))
-        .isEqualTo(
+        .startsWith(
             "{\"format\":2,\"backup_id\":\"acme-20261231-3f9a1c-12\",\"cluster_id\":\"c\","
                 + "\"tenant\":\"acme\",\"shards\":2,\"created_at\":\"2026-12-31T00:00:00Z\","
                 + "\"keys\":3,\"size_bytes\":9,\"scheduled\":false,\"parts\":[{\"file\":\"g1-n2-2.qsnap\","
@@ -108,9 +108,9 @@ public abstract class BackupStoreTest {
                 + "\"size_bytes\":4},{\"file\":\"g2-n3-3.qsnap\",\"group_id\":\"g2\","
                 + "\"first_shard\":1,\"last_shard\":1,\"revision\":8,\"keys\":2,\"size_bytes\":5}],"
                 + "\"tenants\":[{\"name\":\"acme\",\"tenant_id\":3,\"shards\":2,\"groups\":[]}],\"group\":null,"
-                + "\"state_at\":null,\"history\":[]}");
+                + "\"state_at\":null,\"history\":[],\"mac\":\"");
     assertThat(Files.readAllLines(home.resolve("SHA256SUMS")))
-        .contains("48a53f0774c8ceff574a1fdcb0d470dbd382b3db273cff4344b6d39d5379c923  g1-n2-2.qsnap")
+        .contains(TestKeys.sum(home.resolve("g1-n2-2.qsnap")).strip())
         .hasSize(3);
   }
 

@@ -33,7 +33,7 @@ final class DirectoryBackupStoreTest extends BackupStoreTest {
   @BeforeEach
   void open(@TempDir Path home) {
     directory = home;
-    store = store(home, MasterKeySource.NONE);
+    store = store(home, TestKeys.KEY);
   }
 
   @Test
@@ -41,7 +41,7 @@ final class DirectoryBackupStoreTest extends BackupStoreTest {
     BackupStore none =
         new BackupStore(new BackupConfig(Optional.empty(), Optional.empty(), MasterKeySource.NONE));
     assertThat(failure(none::list)).isEqualTo(ErrorCode.BACKUP_STORE_MISSING);
-    BackupStore unmounted = store(directory.resolve("absent"), MasterKeySource.NONE);
+    BackupStore unmounted = store(directory.resolve("absent"), TestKeys.KEY);
     assertThat(failure(unmounted::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
     assertThat(failure(() -> unmounted.read(ID))).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
     ChangeArchive archive = new ChangeArchive(unmounted, "c1c2c3c4", "g1");
@@ -54,13 +54,14 @@ final class DirectoryBackupStoreTest extends BackupStoreTest {
 
   /** As the command line does, without a cluster. */
   @Test
-  void aStoreIsOpenedAsAService() throws IOException {
+  void aStoreIsOpenedAsAService(@TempDir Path keys) throws IOException {
+    Path keyFile = Files.writeString(keys.resolve("backup.key"), TestKeys.TEXT);
     write(ID, "2026-12-31T00:00:00Z");
     StoredBackups backups =
         ServiceLoader.load(StoredBackups.Opener.class)
             .findFirst()
             .orElseThrow()
-            .open(Optional.empty(), Optional.of(directory), Optional.empty());
+            .open(Optional.empty(), Optional.of(directory), Optional.of(keyFile));
     assertThat(backups.list()).containsExactly(backups.verify(ID));
   }
 

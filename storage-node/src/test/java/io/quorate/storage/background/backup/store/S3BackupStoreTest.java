@@ -2,7 +2,6 @@ package io.quorate.storage.background.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.files.S3Server;
 import io.quorate.storage.platform.config.BackupConfig;
@@ -96,7 +95,6 @@ final class S3BackupStoreTest extends BackupStoreTest {
   }
 
   private static BackupStore store(S3Bucket bucket) {
-    return new BackupStore(
-        new BackupConfig(Optional.empty(), Optional.of(bucket), MasterKeySource.NONE));
+    return new BackupStore(new BackupConfig(Optional.empty(), Optional.of(bucket), TestKeys.KEY));
   }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.model.secret.MasterKeySource;
 import io.quorate.model.secret.MasterKeys;
-import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
@@ -51,10 +50,7 @@ class StoreAuthenticationTest {
 
   /** A process that has just started, and so remembers nothing. */
   private BackupStore store(String keys, StoreTrust trust) {
-    BackupStore store =
-        new BackupStore(
-            new DirectoryFiles(directory),
-            keys.isEmpty() ? MasterKeySource.NONE : MasterKeySource.text(keys));
+    BackupStore store = new BackupStore(new DirectoryFiles(directory), MasterKeySource.text(keys));
     store.trust(trust);
     return store;
   }
@@ -108,7 +104,8 @@ class StoreAuthenticationTest {
   }
 
   private void backUpWithoutKey(String backupId) throws IOException {
-    backUp(store("", UPGRADING), backupId);
+    backUp(store(KEY, UPGRADING), backupId);
+    TestKeys.removeEncryption(store(KEY, UPGRADING), directory.resolve(backupId), PART);
   }
 
   private void removeMac(String backupId) throws IOException {
@@ -120,14 +117,8 @@ class StoreAuthenticationTest {
     Path home = directory.resolve(backupId);
     Path manifest = home.resolve(BackupDirectory.MANIFEST);
     Files.writeString(manifest, change.apply(Files.readString(manifest)));
-    Files.writeString(home.resolve("SHA256SUMS"), sum(manifest) + sum(home.resolve(PART)));
-  }
-
-  private static String sum(Path file) throws IOException {
-    return HexFormat.of().formatHex(Sha256.of(Files.readAllBytes(file)))
-        + "  "
-        + file.getFileName()
-        + "\n";
+    Files.writeString(
+        home.resolve("SHA256SUMS"), TestKeys.sum(manifest) + TestKeys.sum(home.resolve(PART)));
   }
 
   private static void assertFails(ErrorCode code, String reason, ThrowingCallable call) {

@@ -15,6 +15,8 @@ import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.Await;
+import io.quorate.storage.background.backup.store.StoreTrust;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.background.backup.transfer.FileCluster.Sender;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -113,20 +115,12 @@ class TransferRunnerTest {
   }
 
   @Test
-  void aFileIsEncryptedEvenIfTheStoreIsNot() throws IOException {
-    FileCluster plain = cluster("c3", MasterKeySource.NONE, TransferRunner.IDLE_TIMEOUT);
-    plain.put(small());
-
-    fails(ErrorCode.BACKUP_KEY_UNKNOWN, () -> plain.download(ID, ""));
-    assertThat(new String(plain.download(ID, KEY), StandardCharsets.ISO_8859_1))
-        .startsWith("QBACKUP\1")
-        .doesNotContain("secret", "acme");
-  }
-
-  @Test
   void aDamagedPartFailsTheDownload() throws IOException {
-    FileCluster plain = cluster("c3", MasterKeySource.NONE, TransferRunner.IDLE_TIMEOUT);
+    FileCluster plain = cluster("c3", TestKeys.KEY, TransferRunner.IDLE_TIMEOUT);
     plain.put(small());
+    TestKeys.removeEncryption(plain.store, plain.directory.resolve(ID), ForgedFile.PART);
+    plain.store.trust(StoreTrust.OFFLINE);
+    assertThat(plain.download(ID, KEY)).isNotEmpty();
     for (FileCluster cluster : new FileCluster[] {home, plain}) {
       Path part = cluster.directory.resolve(ID).resolve(ForgedFile.PART);
       byte[] stored = Files.readAllBytes(part);
@@ -223,7 +217,7 @@ class TransferRunnerTest {
 
   @Test
   void anUploadWhoseClientIsGoneLeavesNothing() throws IOException {
-    FileCluster impatient = cluster("c3", MasterKeySource.NONE, Duration.ofMillis(300));
+    FileCluster impatient = cluster("c3", TestKeys.KEY, Duration.ofMillis(300));
     byte[] file = large().sealed(KEY, false);
     TransferRequest.Builder upload = impatient.beginUpload(SHOP, file.length, KEY);
 
@@ -244,7 +238,7 @@ class TransferRunnerTest {
 
   @Test
   void anUploadThatTricklesIsEnded() throws IOException {
-    FileCluster impatient = cluster("c3", MasterKeySource.NONE, Duration.ofMillis(300));
+    FileCluster impatient = cluster("c3", TestKeys.KEY, Duration.ofMillis(300));
     byte[] file = large().sealed(KEY, false);
     TransferRequest.Builder upload = impatient.beginUpload(SHOP, file.length, KEY);
 
@@ -261,7 +255,7 @@ class TransferRunnerTest {
   /** Its gateway got no reply in time, and has begun the same upload on another node. */
   @Test
   void anUploadThatNoCallHasReachedHasNoResult() throws IOException {
-    FileCluster late = cluster("c3", MasterKeySource.NONE, Duration.ofMillis(50));
+    FileCluster late = cluster("c3", TestKeys.KEY, Duration.ofMillis(50));
     String backupId = late.beginUpload(SHOP, 1_000, KEY).getTransferId();
 
     Await.until(() -> !late.transfers.isRunning(backupId), 30);

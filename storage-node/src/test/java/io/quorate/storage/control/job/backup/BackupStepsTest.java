@@ -7,11 +7,11 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobPriority;
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.background.backup.GroupHarness;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.control.job.step.JobHistory;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
@@ -74,8 +74,7 @@ class BackupStepsTest {
             new BackupCopier(
                 "n1",
                 new BackupStore(
-                    new BackupConfig(
-                        Optional.of(directory), Optional.empty(), MasterKeySource.NONE)),
+                    new BackupConfig(Optional.of(directory), Optional.empty(), TestKeys.KEY)),
                 BackgroundThrottle.unlimited(),
                 BackgroundThrottle.unlimited(),
                 null,

@@ -8,7 +8,6 @@ import io.quorate.client.admin.BackupStatus;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.Await;
 import io.quorate.storage.background.backup.GroupHarness;
@@ -17,6 +16,7 @@ import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.background.backup.survey.StoreSurvey;
 import io.quorate.storage.background.backup.survey.SurveyedCluster;
 import io.quorate.storage.data.group.Group;
@@ -71,7 +71,7 @@ class SurveyCacheTest {
             (BackupFiles)
                 Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {BackupFiles.class}, observed),
-            MasterKeySource.NONE);
+            TestKeys.KEY);
     store.keepLedger(() -> NOW_MS);
     surveys =
         new SurveyCache(
