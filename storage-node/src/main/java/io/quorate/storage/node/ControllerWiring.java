@@ -159,7 +159,9 @@ final class ControllerWiring {
     this.recoveries = new RecoveryGate(process.nodeId, quorums, floors, electionTimeoutMs);
     catalog.prepareBy(new RecoveryAdmission(quorums, electionTimeoutMs));
     ThreadFactory keyThreads = new DefaultThreadFactory("signing-key", true);
-    catalog.prepareBy(new SigningKeyGeneration(task -> keyThreads.newThread(task).start()));
+    catalog.prepareBy(
+        new SigningKeyGeneration(
+            task -> keyThreads.newThread(task).start(), config.cluster().masterKeys()));
     catalog.prepareBy(
         new ReplacementKeyGeneration(
             task -> keyThreads.newThread(task).start(), process.config.cluster().masterKeys()));
@@ -179,6 +181,7 @@ final class ControllerWiring {
             new MetaLeader(
                 process.live,
                 process.clock,
+                process.origin,
                 recovery,
                 states,
                 observer,

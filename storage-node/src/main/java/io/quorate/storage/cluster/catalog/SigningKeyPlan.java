@@ -33,15 +33,20 @@ public final class SigningKeyPlan {
 
   private SigningKeyPlan() {}
 
-  /** The change that is needed now; empty when there is none. */
+  /**
+   * The change that is needed now; empty when there is none.
+   *
+   * @param clonedAtMs if a key is older, the cluster's original has it too, and all are replaced
+   */
   public static Optional<CatalogUpdate> plan(
-      CatalogContent catalog, Optional<MasterKeys> masterKeys, ClusterTime time) {
+      CatalogContent catalog, MasterKeys masterKeys, ClusterTime time, long clonedAtMs) {
     List<Guard> guards = new ArrayList<>();
     List<Mutation> changes = new ArrayList<>();
     List<SigningKeyRecord> keys = catalog.view().getSigningKeysList();
-    boolean areLost = masterKeys.filter(known -> areLost(catalog.view(), known)).isPresent();
-    if (areLost) {
-      SigningKeyRecord key = SigningKeys.generate(time.nowMs(), masterKeys);
+    boolean replacesAll =
+        hasKeyBefore(catalog.view(), clonedAtMs) || areLost(catalog.view(), masterKeys);
+    if (replacesAll) {
+      SigningKeyRecord key = SigningKeys.generate(Math.max(time.nowMs(), clonedAtMs), masterKeys);
       byte[] name = CatalogKeys.bytes(CatalogKeys.signingKey(key.getKeyId()));
       changes.add(new Mutation(name, false, key.toByteArray()));
     }
@@ -49,7 +54,7 @@ public final class SigningKeyPlan {
       String record = CatalogKeys.signingKey(key.getKeyId());
       byte[] name = CatalogKeys.bytes(record);
       Optional<SigningKeyRecord> next =
-          areLost || isRevoked(key, keys, time.nowMs())
+          replacesAll || isRevoked(key, keys, time.nowMs())
               ? Optional.empty()
               : next(key, SigningPeriods.endMs(key, keys), masterKeys, time.earliestMs());
       if (!next.equals(Optional.of(key))) {
@@ -60,6 +65,11 @@ public final class SigningKeyPlan {
       }
     }
     return changes.isEmpty() ? Optional.empty() : Optional.of(new CatalogUpdate(guards, changes));
+  }
+
+  /** Whether the catalog has a signing key that was created before this time. */
+  public static boolean hasKeyBefore(CatalogView view, long timeMs) {
+    return view.getSigningKeysList().stream().anyMatch(key -> key.getCreatedAtMs() < timeMs);
   }
 
   /**
@@ -95,7 +105,7 @@ public final class SigningKeyPlan {
   }
 
   private static Optional<SigningKeyRecord> next(
-      SigningKeyRecord key, long endMs, Optional<MasterKeys> masterKeys, long nowMs) {
+      SigningKeyRecord key, long endMs, MasterKeys masterKeys, long nowMs) {
     if (nowMs - CLOCK_SKEW_MS - TOKEN_MS > endMs) {
       return Optional.empty();
     }
@@ -103,9 +113,9 @@ public final class SigningKeyPlan {
       return Optional.of(key.toBuilder().clearPrivateKey().clearSealedPrivateKey().build());
     }
     boolean isSecret = !key.getPrivateKey().isEmpty() || !key.getSealedPrivateKey().isEmpty();
-    return masterKeys
-        .filter(keys -> isSecret && !keys.isCurrent(key.getSealedPrivateKey().toByteArray()))
-        .map(keys -> SigningKeys.sealed(key, keys))
-        .or(() -> Optional.of(key));
+    return Optional.of(
+        isSecret && !masterKeys.isCurrent(key.getSealedPrivateKey().toByteArray())
+            ? SigningKeys.sealed(key, masterKeys)
+            : key);
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.model.secret.MasterKeys;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
-import java.util.Optional;
 import java.util.UUID;
 
 /** Makes the keys that sign users' tokens: RSA, 2048 bits, for RS256. Slow; not for event loops. */
@@ -16,12 +15,8 @@ public final class SigningKeys {
 
   private SigningKeys() {}
 
-  /**
-   * Generates a key that starts signing immediately.
-   *
-   * @param masterKeys encrypt the private key; if empty, it is stored in plaintext
-   */
-  public static SigningKeyRecord generate(long nowMs, Optional<MasterKeys> masterKeys) {
+  /** Generates an encrypted key that starts signing immediately. */
+  public static SigningKeyRecord generate(long nowMs, MasterKeys masterKeys) {
     KeyPairGenerator generator;
     try {
       generator = KeyPairGenerator.getInstance("RSA");
@@ -38,7 +33,7 @@ public final class SigningKeys {
             .setCreatedAtMs(nowMs)
             .setSignsFromMs(nowMs)
             .build();
-    return masterKeys.map(keys -> sealed(key, keys)).orElse(key);
+    return sealed(key, masterKeys);
   }
 
   /** Returns the key encrypted under the current master key. */

@@ -130,7 +130,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case DELETE_ISSUER -> answer.setIssuer(Issuers.delete(change, catalog));
       case ROTATE_SIGNING_KEY ->
           answer.setSigningKey(
-              SigningKeyRotation.apply(change.getRotateSigningKey(), catalog, masterKeys.keys()));
+              SigningKeyRotation.apply(
+                  change.getRotateSigningKey(), catalog, masterKeys.keys().orElseThrow()));
       case SHARED_CA -> answer.setTenant(SharedCaChanges.apply(change.getSharedCa(), catalog));
       case PUT_ROLE -> answer.setRole(RoleChanges.put(change.getPutRole(), catalog));
       case DELETE_ROLE -> answer.setRole(RoleChanges.delete(change.getDeleteRole(), catalog));

@@ -2,8 +2,8 @@ package io.quorate.storage.control.catalog;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.storage.cluster.catalog.SigningKeys;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -16,10 +16,12 @@ import java.util.function.Function;
  */
 public final class SigningKeyGeneration implements CatalogService.Preparation {
   private final Executor worker;
+  private final MasterKeySource masterKeys;
   private final AtomicBoolean isGenerating = new AtomicBoolean();
 
   /** Creates a preparation that gives the worker one task at a time. */
-  public SigningKeyGeneration(Executor worker) {
+  public SigningKeyGeneration(Executor worker, MasterKeySource masterKeys) {
+    this.masterKeys = masterKeys;
     this.worker = worker;
   }
 
@@ -37,14 +39,16 @@ public final class SigningKeyGeneration implements CatalogService.Preparation {
     }
     // Unlike supplyAsync, this also completes if the worker rejects the task.
     return CompletableFuture.completedStage(change)
-        .thenApplyAsync(SigningKeyGeneration::withKey, worker)
+        .thenApplyAsync(this::withKey, worker)
         .whenComplete((prepared, error) -> isGenerating.set(false));
   }
 
-  /** The decision sets the key's times, and encrypts it. */
-  private static CatalogChange withKey(CatalogChange change) {
+  /** The decision sets the key's times. */
+  private CatalogChange withKey(CatalogChange change) {
     CatalogChange.Builder prepared = change.toBuilder();
-    prepared.getRotateSigningKeyBuilder().setKey(SigningKeys.generate(0, Optional.empty()));
+    prepared
+        .getRotateSigningKeyBuilder()
+        .setKey(SigningKeys.generate(0, masterKeys.keys().orElseThrow()));
     return prepared.build();
   }
 }

@@ -36,6 +36,7 @@ import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.CopyOrigin;
 import io.quorate.storage.platform.identity.PeerIdentities;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ public final class MetaLeader {
   private final TimeRepair timeRepair = new TimeRepair();
   private final ExpiringApiKeys expiringKeys;
   private final ClusterClock clock;
+  private final CopyOrigin origin;
   private final PendingStep step = new PendingStep();
   // The steps of jobs that any writer can start must not delay repairs and backups.
   private final PendingStep tenantStep = new PendingStep();
@@ -87,6 +89,7 @@ public final class MetaLeader {
   public MetaLeader(
       Supplier<NodeConfig> config,
       ClusterClock clock,
+      CopyOrigin origin,
       MetaRecovery recovery,
       NodeStates states,
       ClusterObserver observer,
@@ -108,6 +111,7 @@ public final class MetaLeader {
     this.signingKeys = new SigningKeyRotator(catalogService, config.get().cluster().masterKeys());
     this.config = config;
     this.clock = clock;
+    this.origin = origin;
     this.peers = peers;
     this.initialAddress = initialAddress;
     this.replicas = replicas;
@@ -161,11 +165,22 @@ public final class MetaLeader {
       if (tenantStep.isDone()) {
         jobs.next(context, true).ifPresent(change -> submit(meta, change, tenantStep));
       }
-      tasks.run("rotate the signing keys", () -> signingKeys.tick(meta, catalog, time));
+      tasks.run(
+          "rotate the signing keys", () -> signingKeys.tick(meta, catalog, time, clonedAtMs(meta)));
       tasks.run("correct future times", () -> timeRepair.tick(meta, catalog.view(), time));
       tasks.run("drive the moves", () -> moves.tick(meta));
       tasks.run("count the expiring API keys", () -> countExpiringKeys(meta, catalog, nowMs));
     }
+  }
+
+  /** A leader that has moved alone must not take the cluster for a clone. */
+  private long clonedAtMs(Group meta) {
+    List<String> voters =
+        meta.replica().status().members().stream()
+            .filter(member -> !member.learner())
+            .map(RaftReplica.Member::nodeId)
+            .toList();
+    return origin.isConfirmed(config.get().node().id(), voters) ? origin.clonedAtMs() : 0;
   }
 
   private boolean observe(CatalogView view, RaftReplica.Status meta) {
@@ -324,7 +339,7 @@ public final class MetaLeader {
         nodes,
         config.get().metaMembers(),
         config.get().bootstrap(),
-        SigningKeys.generate(nowMs, config.get().cluster().masterKeys().keys()),
+        SigningKeys.generate(nowMs, config.get().cluster().masterKeys().keys().orElseThrow()),
         nowMs);
   }
 }

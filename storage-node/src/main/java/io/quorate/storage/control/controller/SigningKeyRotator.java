@@ -42,13 +42,13 @@ final class SigningKeyRotator {
     return true;
   }
 
-  void tick(Group meta, CatalogContent catalog, ClusterTime time) {
+  void tick(Group meta, CatalogContent catalog, ClusterTime time, long clonedAtMs) {
     long nowMs = time.nowMs();
     if (!step.isDone() || !beginCheck(nowMs)) {
       return;
     }
     try {
-      SigningKeyPlan.plan(catalog, masterKeys.keys(), time)
+      SigningKeyPlan.plan(catalog, masterKeys.keys().orElseThrow(), time, clonedAtMs)
           .ifPresent(change -> step.begin(meta.propose(change), "updating signing keys"));
     } catch (SealedException e) {
       LOG.error("signing keys are left as they are: {}", e.getMessage());

@@ -9,8 +9,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -37,9 +40,12 @@ public final class CopyOrigin {
 
   private final Path file;
   private final String place;
+  private final boolean isNewNode;
+  private final Set<String> heardFrom = ConcurrentHashMap.newKeySet();
   private volatile long beganAtMs;
 
-  private CopyOrigin(Path file, String place, long beganAtMs) {
+  private CopyOrigin(Path file, String place, long beganAtMs, boolean isNewNode) {
+    this.isNewNode = isNewNode;
     this.file = file;
     this.place = place;
     this.beganAtMs = beganAtMs;
@@ -53,6 +59,7 @@ public final class CopyOrigin {
   public static CopyOrigin open(DataDirectory directory, String address, long nowMs) {
     Path file = directory.path().resolve("origin");
     Path statement = directory.path().resolve(MovedFrom.FILE);
+    boolean isNewNode = directory.identity().clusterId().isEmpty();
     try {
       String place = place(directory.path(), address);
       long beganAtMs = nowMs;
@@ -61,18 +68,18 @@ public final class CopyOrigin {
         if (stored.matches() && stored.group(1).equals(place)) {
           // The statement of an abandoned move would hold for a later image of this disk.
           Files.deleteIfExists(statement);
-          return new CopyOrigin(file, place, Long.parseLong(stored.group(2)));
+          return new CopyOrigin(file, place, Long.parseLong(stored.group(2)), isNewNode);
         }
         if (stored.matches() && hasMovedFrom(stored.group(1), directory.path(), statement)) {
           beganAtMs = Long.parseLong(stored.group(2));
         } else {
           LOG.info("data directory was copied, or the node has a new address address={}", address);
         }
-      } else if (!directory.identity().clusterId().isEmpty()) {
+      } else if (!isNewNode) {
         // Earlier versions kept no record, and their schedules must go on after the upgrade.
         beganAtMs = 0;
       }
-      CopyOrigin origin = new CopyOrigin(file, place, beganAtMs);
+      CopyOrigin origin = new CopyOrigin(file, place, beganAtMs, isNewNode);
       origin.store(beganAtMs);
       Files.deleteIfExists(statement);
       return origin;
@@ -102,6 +109,27 @@ public final class CopyOrigin {
 
   public long beganAtMs() {
     return beganAtMs;
+  }
+
+  /**
+   * What this node has stored before this time may be another copy's. It is 0 for a node that has
+   * started empty, because such a node gets its data from the running cluster.
+   */
+  public long clonedAtMs() {
+    return isNewNode ? 0 : beganAtMs;
+  }
+
+  /** Records that a peer's time has been merged. */
+  public void confirm(String peerId) {
+    heardFrom.add(peerId);
+  }
+
+  /**
+   * Whether a majority of these voters has no earlier time, so that not only this node is a copy.
+   */
+  public boolean isConfirmed(String nodeId, Collection<String> voters) {
+    return 2 * voters.stream().filter(id -> id.equals(nodeId) || heardFrom.contains(id)).count()
+        > voters.size();
   }
 
   /** Adopts a peer's time, if that is earlier. */

@@ -3,6 +3,7 @@ package io.quorate.storage.cluster.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.AdmittedMachine;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
@@ -21,7 +22,7 @@ class SigningKeyPlanTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long MINUTE = TimeUnit.MINUTES.toMillis(1);
   private static final MasterKeys OLD = MasterKeys.parse(MasterKeys.newKey());
-  private static final SigningKeyRecord KEY = SigningKeys.generate(NOW, Optional.of(OLD));
+  private static final SigningKeyRecord KEY = SigningKeys.generate(NOW, OLD);
 
   private static SigningKeyRecord next(long signsFromMs) {
     return KEY.toBuilder().setKeyId("next").setCreatedAtMs(NOW).setSignsFromMs(signsFromMs).build();
@@ -45,22 +46,22 @@ class SigningKeyPlanTest {
   @Test
   void aKeyInUseIsLeftAlone() {
     assertThat(KEY.getPrivateKey()).isEmpty();
-    assertThat(plan(catalog(KEY), Optional.of(OLD), NOW)).isEmpty();
+    assertThat(plan(catalog(KEY), OLD, NOW)).isEmpty();
     CatalogContent both = catalog(KEY, next(NOW + 10 * MINUTE));
-    assertThat(plan(both, Optional.of(OLD), NOW + 14 * MINUTE)).isEmpty();
+    assertThat(plan(both, OLD, NOW + 14 * MINUTE)).isEmpty();
   }
 
   @Test
   void aReplacedKeyLosesItsPrivatePartAndGoesWithItsLastToken() throws Exception {
     CatalogContent both = catalog(KEY, next(NOW + 10 * MINUTE));
-    Mutation stripped = onlyChange(plan(both, Optional.of(OLD), NOW + 16 * MINUTE));
+    Mutation stripped = onlyChange(plan(both, OLD, NOW + 16 * MINUTE));
     SigningKeyRecord verifying = SigningKeyRecord.parseFrom(stripped.value());
     assertThat(verifying).isEqualTo(KEY.toBuilder().clearSealedPrivateKey().build());
 
     CatalogContent later = catalog(verifying, next(NOW + 10 * MINUTE));
     long lastTokenEndsMs = NOW + 10 * MINUTE + TimeUnit.HOURS.toMillis(12);
-    assertThat(plan(later, Optional.of(OLD), lastTokenEndsMs)).isEmpty();
-    Mutation gone = onlyChange(plan(later, Optional.of(OLD), lastTokenEndsMs + 6 * MINUTE));
+    assertThat(plan(later, OLD, lastTokenEndsMs)).isEmpty();
+    Mutation gone = onlyChange(plan(later, OLD, lastTokenEndsMs + 6 * MINUTE));
     assertThat(gone.delete()).isTrue();
   }
 
@@ -68,8 +69,8 @@ class SigningKeyPlanTest {
   void aRevokedKeyGoesWhenItsSuccessorSigns() {
     SigningKeyRecord successor = next(NOW + MINUTE).toBuilder().setRevokesOlder(true).build();
     CatalogContent both = catalog(KEY, successor);
-    assertThat(plan(both, Optional.of(OLD), NOW + MINUTE - 1)).isEmpty();
-    Mutation gone = onlyChange(plan(both, Optional.of(OLD), NOW + MINUTE));
+    assertThat(plan(both, OLD, NOW + MINUTE - 1)).isEmpty();
+    Mutation gone = onlyChange(plan(both, OLD, NOW + MINUTE));
     assertThat(gone.delete()).isTrue();
     assertThat(gone.key()).isEqualTo(CatalogKeys.bytes(CatalogKeys.signingKey(KEY.getKeyId())));
   }
@@ -78,22 +79,40 @@ class SigningKeyPlanTest {
   void secretsAreSealedAgainUnderANewMasterKey() throws Exception {
     String newLine = MasterKeys.newKey();
     String oldLine = MasterKeys.newKey();
-    SigningKeyRecord key = SigningKeys.generate(NOW, Optional.of(MasterKeys.parse(oldLine)));
+    SigningKeyRecord key = SigningKeys.generate(NOW, MasterKeys.parse(oldLine));
     MasterKeys both = MasterKeys.parse(newLine + "\n" + oldLine);
-    Mutation change = onlyChange(plan(catalog(key), Optional.of(both), NOW));
+    Mutation change = onlyChange(plan(catalog(key), both, NOW));
     SigningKeyRecord resealed = SigningKeyRecord.parseFrom(change.value());
     String name = CatalogKeys.signingKey(key.getKeyId());
     assertThat(MasterKeys.parse(newLine).open(name, resealed.getSealedPrivateKey().toByteArray()))
         .isEqualTo(both.open(name, key.getSealedPrivateKey().toByteArray()));
-    assertThat(plan(catalog(resealed), Optional.of(both), NOW)).isEmpty();
+    assertThat(plan(catalog(resealed), both, NOW)).isEmpty();
   }
 
   @Test
   void aKeyInTheClearIsSealedOnceThereIsAMasterKey() throws Exception {
-    SigningKeyRecord clear = SigningKeys.generate(NOW, Optional.empty());
-    assertThat(plan(catalog(clear), Optional.empty(), NOW)).isEmpty();
-    Mutation change = onlyChange(plan(catalog(clear), Optional.of(OLD), NOW));
+    SigningKeyRecord clear =
+        KEY.toBuilder()
+            .clearSealedPrivateKey()
+            .setPrivateKey(ByteString.copyFromUtf8("der"))
+            .build();
+    Mutation change = onlyChange(plan(catalog(clear), OLD, NOW));
     assertThat(SigningKeyRecord.parseFrom(change.value()).getPrivateKey()).isEmpty();
+  }
+
+  @Test
+  void aCloneReplacesAllKeysOnceEvenIfItsClockIsBehind() throws Exception {
+    ClusterTime time = ClusterTime.exactly(NOW);
+    long clonedAtMs = NOW + 1;
+
+    List<Mutation> changes =
+        SigningKeyPlan.plan(catalog(KEY, next(NOW + MINUTE)), OLD, time, clonedAtMs)
+            .orElseThrow()
+            .mutations();
+
+    assertThat(changes).extracting(Mutation::delete).containsExactly(false, true, true);
+    SigningKeyRecord own = SigningKeyRecord.parseFrom(changes.getFirst().value());
+    assertThat(SigningKeyPlan.plan(catalog(own), OLD, time, clonedAtMs)).isEmpty();
   }
 
   @Test
@@ -109,20 +128,18 @@ class SigningKeyPlanTest {
     long aheadMs = NOW + 1_000_000 * MINUTE;
     assertThat(
             SigningKeyPlan.plan(
-                catalog(KEY, next(NOW + MINUTE)),
-                Optional.of(OLD),
-                new ClusterTime(NOW, aheadMs, aheadMs)))
+                catalog(KEY, next(NOW + MINUTE)), OLD, new ClusterTime(NOW, aheadMs, aheadMs), 0))
         .isEmpty();
   }
 
   @Test
   void keysUnderADroppedMasterKeyAreReplacedOnlyAfterARecovery() {
-    Optional<MasterKeys> current = Optional.of(MasterKeys.parse(MasterKeys.newKey()));
+    MasterKeys current = MasterKeys.parse(MasterKeys.newKey());
 
     assertThat(plan(ofMachines(NOW + 1), current, NOW + MINUTE).orElseThrow().mutations())
         .extracting(Mutation::delete)
         .containsExactly(false, true);
-    assertThat(plan(ofMachines(NOW + 1), Optional.of(OLD), NOW + MINUTE)).isEmpty();
+    assertThat(plan(ofMachines(NOW + 1), OLD, NOW + MINUTE)).isEmpty();
     assertThatThrownBy(() -> plan(ofMachines(0), current, NOW + MINUTE))
         .hasMessageContaining("not among this process's master keys");
   }
@@ -139,8 +156,7 @@ class SigningKeyPlanTest {
             new CatalogRecord(CatalogKeys.signingKey(KEY.getKeyId()), KEY.toByteArray(), 7)));
   }
 
-  private static Optional<CatalogUpdate> plan(
-      CatalogContent catalog, Optional<MasterKeys> keys, long nowMs) {
-    return SigningKeyPlan.plan(catalog, keys, ClusterTime.exactly(nowMs));
+  private static Optional<CatalogUpdate> plan(CatalogContent catalog, MasterKeys keys, long nowMs) {
+    return SigningKeyPlan.plan(catalog, keys, ClusterTime.exactly(nowMs), 0);
   }
 }

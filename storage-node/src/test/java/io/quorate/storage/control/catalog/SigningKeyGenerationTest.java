@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
+import io.quorate.model.secret.MasterKeySource;
+import io.quorate.model.secret.MasterKeys;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -18,12 +20,14 @@ final class SigningKeyGenerationTest {
   private final Queue<Runnable> worker = new ArrayDeque<>();
   private boolean canStartThreads = true;
   private final SigningKeyGeneration generation =
-      new SigningKeyGeneration(task -> {
-        if (!canStartThreads) {
-          throw new OutOfMemoryError("unable to create native thread");
-        }
-        worker.add(task);
-      });
+      new SigningKeyGeneration(
+          task -> {
+            if (!canStartThreads) {
+              throw new OutOfMemoryError("unable to create native thread");
+            }
+            worker.add(task);
+          },
+          MasterKeySource.text(MasterKeys.newKey()));
 
   private CompletableFuture<CatalogChange> prepare(CatalogChange change) {
     return generation
@@ -42,7 +46,7 @@ final class SigningKeyGenerationTest {
 
     worker.remove().run();
     RotateSigningKeyRequest prepared = rotation.join().getRotateSigningKey();
-    assertThat(prepared.getKey().getPrivateKey()).isNotEmpty();
+    assertThat(prepared.getKey().getSealedPrivateKey()).isNotEmpty();
     assertThat(prepared.getRevokeOlder()).isTrue();
 
     assertThat(prepare(ROTATION)).isNotDone();

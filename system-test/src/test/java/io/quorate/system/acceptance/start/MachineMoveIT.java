@@ -84,6 +84,13 @@ final class MachineMoveIT {
     assertThat(home.resolve("a/etc/quorate/node.yaml")).content().endsWith("# my edit\n");
 
     on("a", "sed -i s/127.0.0.2:/127.0.0.3:/g etc/quorate/*.yaml; quorate machine renew").orFail();
+    // Without --original, the cluster takes itself for a clone, and ends all sessions.
+    assertThat(on("a", "quorate machine list").exitCode()).isNotZero();
+    String login =
+        "quorate login https://127.0.0.3:%s --ca etc/quorate/ca.pem --user admin --password-file etc/quorate/"
+            .formatted(ports.replaceFirst(" --port (\\d+).*", "$1"));
+    on("a", login + "default.password --tenant default").orFail();
+    on("a", login + "admin.password --tenant system").orFail();
     assertThat(on("a", "quorate machine list").orFail().out()).contains("127.0.0.3:");
     assertThat(on("a", "quorate kv get greeting").orFail().out()).contains("hello");
   }
@@ -142,7 +149,7 @@ final class MachineMoveIT {
     // The replacement has ended all sessions.
     on(
             "b",
-            "quorate login https://127.0.0.3:%s --ca etc/quorate/ca.pem --tenant default --user admin --password-file ../a/etc/quorate/admin.password"
+            "quorate login https://127.0.0.3:%s --ca etc/quorate/ca.pem --tenant default --user admin --password-file ../a/etc/quorate/default.password"
                 .formatted(ports.replaceFirst(" --port (\\d+).*", "$1")))
         .orFail();
     assertThat(on("b", "quorate kv get greeting").orFail().out()).contains("hello");

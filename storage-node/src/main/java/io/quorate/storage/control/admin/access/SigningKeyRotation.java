@@ -12,7 +12,6 @@ import io.quorate.storage.cluster.catalog.SigningKeys;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,11 +29,9 @@ public final class SigningKeyRotation {
 
   private SigningKeyRotation() {}
 
-  /** Returns the new key; its private part, if it is not encrypted, is left out. */
+  /** Returns the new key, which is encrypted under the current master key. */
   public static SigningKeyRecord apply(
-      RotateSigningKeyRequest request,
-      CatalogTransaction catalog,
-      Optional<MasterKeys> masterKeys) {
+      RotateSigningKeyRequest request, CatalogTransaction catalog, MasterKeys masterKeys) {
     catalog.describe("signing_key.rotate", "signing-key");
     long publishMs = request.getPublishMs() == 0 ? DEFAULT_PUBLISH_MS : request.getPublishMs();
     if (publishMs < LEAST_PUBLISH_MS || publishMs > MOST_PUBLISH_MS) {
@@ -59,17 +56,14 @@ public final class SigningKeyRotation {
       throw conflict("a key rotation is already in progress; its key is being generated");
     }
     SigningKeyRecord key =
-        masterKeys
-            .map(keys -> SigningKeys.sealed(request.getKey(), keys))
-            .orElse(request.getKey())
-            .toBuilder()
+        SigningKeys.sealed(request.getKey(), masterKeys).toBuilder()
             .setCreatedAtMs(catalog.nowMs())
             .setSignsFromMs(catalog.nowMs() + publishMs)
             .setRevokesOlder(request.getRevokeOlder())
             .build();
     catalog.audit().setTarget("signing-key/" + key.getKeyId());
     catalog.put(CatalogKeys.signingKey(key.getKeyId()), key);
-    return key.toBuilder().clearPrivateKey().build();
+    return key;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.StatusRequest;
 import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.runtime.clock.ClusterTime;
+import io.quorate.storage.cluster.catalog.SigningKeyPlan;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.platform.identity.CopyOrigin;
 import java.io.IOException;
@@ -52,11 +53,14 @@ public final class OriginGossip {
     NodeStatus status = reply.join();
     if (status.hasCopyBeganAtMs()) {
       merge(status.getCopyBeganAtMs());
+      origin.confirm(status.getNodeId());
     }
     List<String> others = Memberships.without(Memberships.nodeIds(view), nodeId);
     if (others.isEmpty()
         || origin.beganAtMs() <= view.getCluster().getCreatedAtMs()
-        || (++ticks > EAGER_TICKS && ticks % LATER_EVERY_TICKS != 0)) {
+        || (++ticks > EAGER_TICKS
+            && ticks % LATER_EVERY_TICKS != 0
+            && !SigningKeyPlan.hasKeyBefore(view, origin.clonedAtMs()))) {
       return;
     }
     turn = (turn + 1) % others.size();

@@ -12,13 +12,13 @@ import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.cluster.catalog.SigningKeys;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SigningKeyRotationTest {
-  private static final SigningKeyRecord KEY = SigningKeys.generate(0, Optional.empty());
+  private static final String MASTER_KEY = MasterKeys.newKey();
+  private static final SigningKeyRecord KEY = SigningKeys.generate(0, MasterKeys.parse(MASTER_KEY));
 
-  private final MasterKeySource masterKeys = MasterKeySource.text(MasterKeys.newKey());
+  private final MasterKeySource masterKeys = MasterKeySource.text(MASTER_KEY);
   private final Administration administration = new Administration(600_000, masterKeys, 1);
   private final MapCatalog catalog = new MapCatalog();
 
@@ -45,7 +45,8 @@ class SigningKeyRotationTest {
     SigningKeyRecord kept = SigningKeyRecord.parseFrom(catalog.get(name).orElseThrow().value());
     assertThat(kept.getPrivateKey()).isEmpty();
     assertThat(masterKeys.keys().orElseThrow().open(name, kept.getSealedPrivateKey().toByteArray()))
-        .isEqualTo(KEY.getPrivateKey().toByteArray());
+        .isEqualTo(
+            MasterKeys.parse(MASTER_KEY).open(name, KEY.getSealedPrivateKey().toByteArray()));
     assertThat(catalog.audit())
         .singleElement()
         .matches(line -> line.getTarget().equals("signing-key/" + told.getKeyId()));
