@@ -40,6 +40,9 @@ import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.background.backup.restore.BackupReader;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.InventoryWriter;
+import io.quorate.storage.background.backup.store.StoreTrust;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.Command;
@@ -259,6 +262,7 @@ class ClusterBackupTest extends BackupCalls {
         Files.write(home.resolve(file), in.readAllBytes());
       }
     }
+    accept(backupId);
     JobRecord job = ended(restore(backupId, "old", 16));
     assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
     assertThat(contents("old")).hasSize(40).containsEntry("key/40", "value 40");
@@ -272,14 +276,23 @@ class ClusterBackupTest extends BackupCalls {
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("upgraded")).get(0));
     put("upgraded", Map.of("a", "1", "b", "2", "c", "3"), Lifetime.FOREVER);
     String backupId = ended(create("upgraded")).getBackup().getBackupId();
+    TestKeys.removeEncryption(
+        new BackupStore(cluster.config("n1").backup()), cluster.backups().resolve(backupId));
     rewriteManifest(
         backupId,
         manifest ->
             manifest.replace("\"format\":2", "\"format\":1").replaceFirst(",\"tenants\":.*", "}"));
+    accept(backupId);
     JobRecord job = ended(restore(backupId, "upgraded-2", 4));
     assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
     assertThat(contents("upgraded-2")).isEqualTo(contents("upgraded")).hasSize(3);
     assertThat(tested(backupId).keys()).isEqualTo(3);
+  }
+
+  /** As {@code quorate backup accept} does for an unencrypted backup. */
+  private static void accept(String backupId) {
+    new InventoryWriter(new BackupStore(cluster.config("n1").backup()), StoreTrust.NEW_CLUSTER)
+        .accept(backupId);
   }
 
   private static BackupInfo tested(String backupId) {

@@ -68,7 +68,7 @@ final class StoreSummaryMainTest {
   @Test
   void aClusterWithoutAKeyHasNoRetiredOne() throws IOException {
     backUp(current, "plain", 2020);
-    TestKeys.removeEncryption(store(current), directory.resolve("plain"), PART);
+    TestKeys.removeEncryption(store(current), directory.resolve("plain"));
 
     assertThat(StoreSummaryMain.summarize(store("")).underRetiredKeys()).isEmpty();
   }

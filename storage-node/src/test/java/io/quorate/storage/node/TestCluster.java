@@ -38,7 +38,7 @@ public final class TestCluster implements AutoCloseable {
   public static final String SECRET = "a secret of the test cluster";
 
   /** The same in all clusters, so that they can read each other's backups. */
-  static final String MASTER_KEY = "bWFzdGVyIGtleSBvZiB0aGUgdGVzdCBjbHVzdGVycy4=";
+  public static final String MASTER_KEY = "bWFzdGVyIGtleSBvZiB0aGUgdGVzdCBjbHVzdGVycy4=";
 
   private final Path directory;
   private final String name;

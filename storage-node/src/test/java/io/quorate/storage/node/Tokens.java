@@ -2,6 +2,8 @@ package io.quorate.storage.node;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.secret.MasterKeys;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +46,12 @@ public final class Tokens {
       Signature signature = Signature.getInstance("SHA256withRSA");
       signature.initSign(
           KeyFactory.getInstance("RSA")
-              .generatePrivate(new PKCS8EncodedKeySpec(key.getPrivateKey().toByteArray())));
+              .generatePrivate(
+                  new PKCS8EncodedKeySpec(
+                      MasterKeys.parse(TestCluster.MASTER_KEY)
+                          .open(
+                              CatalogKeys.signingKey(key.getKeyId()),
+                              key.getSealedPrivateKey().toByteArray()))));
       signature.update(input.getBytes(StandardCharsets.US_ASCII));
       return input + "." + URL.encodeToString(signature.sign());
     } catch (GeneralSecurityException e) {

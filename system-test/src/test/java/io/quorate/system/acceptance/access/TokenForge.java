@@ -2,6 +2,9 @@ package io.quorate.system.acceptance.access;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.secret.MasterKeys;
+import io.quorate.storage.node.TestCluster;
 import io.quorate.system.acceptance.access.TwoTenants.Tenant;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -49,7 +52,12 @@ final class TokenForge {
     try {
       signer =
           KeyFactory.getInstance("RSA")
-              .generatePrivate(new PKCS8EncodedKeySpec(key.getPrivateKey().toByteArray()));
+              .generatePrivate(
+                  new PKCS8EncodedKeySpec(
+                      MasterKeys.parse(TestCluster.MASTER_KEY)
+                          .open(
+                              CatalogKeys.signingKey(key.getKeyId()),
+                              key.getSealedPrivateKey().toByteArray())));
       KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
       generator.initialize(2048);
       strangers = generator.generateKeyPair();

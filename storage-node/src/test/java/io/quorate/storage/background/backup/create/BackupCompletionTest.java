@@ -96,7 +96,7 @@ class BackupCompletionTest {
         .setGroupId("g1")
         .setNodeId("n2")
         .setFile("g1-n2-1.qsnap")
-        .setSizeBytes(4)
+        .setSizeBytes(Files.size(home.resolve(backupId).resolve("g1-n2-1.qsnap")))
         .setSha256(ByteString.copyFrom(sha256));
     return job;
   }
@@ -265,7 +265,8 @@ class BackupCompletionTest {
         (files, view) -> {
           throw ErrorCode.BACKUP_STORE_MISMATCH.error("not found: " + files.getSizesMap());
         };
-    assertThatThrownBy(() -> complete(job, false)).hasMessageContaining("{g1-n2-1.qsnap=4}");
+    assertThatThrownBy(() -> complete(job, false))
+        .hasMessageContaining("{g1-n2-1.qsnap=" + Files.size(part(job)) + "}");
     assertThat(listed()).hasSize(1).doesNotContain(job.getBackup().getBackupId());
   }
 
@@ -273,7 +274,9 @@ class BackupCompletionTest {
   void aDamagedBackupDoesNotReplaceAGoodOne() throws IOException {
     String good = made(job(1, true));
     JobRecord.Builder job = job(2, true);
-    Files.writeString(part(job), "keyz");
+    byte[] bytes = Files.readAllBytes(part(job));
+    bytes[bytes.length - 1] ^= 1;
+    Files.write(part(job), bytes);
     assertThatThrownBy(() -> complete(job, false)).hasMessageContaining("fails its checksum");
     assertThat(listed()).containsExactly(good);
   }

@@ -13,6 +13,7 @@ import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.MoveCodec;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -663,7 +664,8 @@ class PointInTimeTest {
       Files.write(file, changed);
       assertThat(BackupStoreTest.failure(() -> restored(LATEST)))
           .as("byte " + i)
-          .isEqualTo(ErrorCode.BACKUP_DAMAGED);
+          // These bytes are the id of the key.
+          .isEqualTo(i >= 9 && i < 17 ? ErrorCode.BACKUP_KEY_UNKNOWN : ErrorCode.BACKUP_DAMAGED);
       Files.write(file, Arrays.copyOf(bytes, i));
       assertThat(BackupStoreTest.failure(() -> restored(LATEST)))
           .as("cut at " + i)
@@ -689,7 +691,7 @@ class PointInTimeTest {
   @Test
   void aKeptArchiveIsRead() throws Exception {
     Path kept = Path.of(PointInTimeTest.class.getResource("archive-format-2").toURI());
-    store = new BackupStore(new DirectoryFiles(kept), TestKeys.KEY);
+    store = new BackupStore(new DirectoryFiles(kept), MasterKeySource.NONE);
     backup = ApiJson.MAPPER.readValue(kept.resolve("manifest.json").toFile(), BackupInfo.class);
     assertThat(restored(START + 3_000)).isEqualTo("[a] at 3000");
     assertThat(restored(LATEST)).isEqualTo("[a, b] at 5000");

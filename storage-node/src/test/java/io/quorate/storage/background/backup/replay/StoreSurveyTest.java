@@ -97,7 +97,9 @@ class StoreSurveyTest {
               0,
               0,
               false,
-              now.parts().subList(0, 1),
+              List.of(
+                  new BackupInfo.Part(
+                      "g1.qsnap", "g1", 0, 0, now.parts().getFirst().revision(), 0, file.size())),
               now.tenants(),
               null,
               at,

@@ -52,7 +52,7 @@ final class S3BackupStoreTest extends BackupStoreTest {
   void largeFilesAreUploadedInParts() throws IOException {
     byte[] content = new byte[(33 << 20) + 5];
     new Random(2).nextBytes(content);
-    try (BackupFile out = store.create(ID, "a.qsnap")) {
+    try (var out = store.files().create(ID, "a.qsnap")) {
       for (int at = 0; at < content.length; at += 1 << 20) {
         out.write(content, at, Math.min(1 << 20, content.length - at));
       }

@@ -105,7 +105,7 @@ class StoreAuthenticationTest {
 
   private void backUpWithoutKey(String backupId) throws IOException {
     backUp(store(KEY, UPGRADING), backupId);
-    TestKeys.removeEncryption(store(KEY, UPGRADING), directory.resolve(backupId), PART);
+    TestKeys.removeEncryption(store(KEY, UPGRADING), directory.resolve(backupId));
   }
 
   private void removeMac(String backupId) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorate.storage.background.backup.store;
 
+import io.quorate.client.admin.BackupInfo;
 import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.bytes.Sha256;
 import java.io.IOException;
@@ -15,23 +16,23 @@ public final class TestKeys {
 
   private TestKeys() {}
 
-  /** Decrypts the only part of the backup in this directory, and removes its manifest's MAC. */
-  public static void removeEncryption(BackupStore store, Path home, String partName)
-      throws IOException {
-    Path part = home.resolve(partName);
+  /** Decrypts the parts of the backup in this directory, and removes its manifest's MAC. */
+  public static void removeEncryption(BackupStore store, Path home) throws IOException {
+    String backupId = home.getFileName().toString();
     Path manifest = home.resolve(BackupDirectory.MANIFEST);
-    String size = "\"size_bytes\":" + Files.size(part);
-    byte[] plain;
-    try (var channel = store.decrypt(home.getFileName().toString(), partName)) {
-      plain = Channels.newInputStream(channel).readNBytes((int) channel.size());
+    String json = Files.readString(manifest).replaceFirst(",\"mac\":\"\\w+\"", "");
+    StringBuilder sums = new StringBuilder();
+    for (BackupInfo.Part part : store.read(backupId).parts()) {
+      byte[] plain;
+      try (var channel = store.decrypt(backupId, part.file())) {
+        plain = Channels.newInputStream(channel).readNBytes((int) channel.size());
+      }
+      sums.append(sum(Files.write(home.resolve(part.file()), plain)));
+      json =
+          json.replaceAll(
+              "\"size_bytes\":" + part.sizeBytes() + "\\b", "\"size_bytes\":" + plain.length);
     }
-    Files.write(part, plain);
-    Files.writeString(
-        manifest,
-        Files.readString(manifest)
-            .replaceFirst(",\"mac\":\"\\w+\"", "")
-            .replace(size, "\"size_bytes\":" + plain.length));
-    Files.writeString(home.resolve("SHA256SUMS"), sum(manifest) + sum(part));
+    Files.writeString(home.resolve("SHA256SUMS"), sum(Files.writeString(manifest, json)) + sums);
   }
 
   /** The line of a file in {@code SHA256SUMS}. */

@@ -117,8 +117,10 @@ class TransferRunnerTest {
   @Test
   void aDamagedPartFailsTheDownload() throws IOException {
     FileCluster plain = cluster("c3", TestKeys.KEY, TransferRunner.IDLE_TIMEOUT);
-    plain.put(small());
-    TestKeys.removeEncryption(plain.store, plain.directory.resolve(ID), ForgedFile.PART);
+    ForgedFile backup = small();
+    backup.manifest.put("cluster_id", "c1c1c1");
+    plain.put(backup);
+    TestKeys.removeEncryption(plain.store, plain.directory.resolve(ID));
     plain.store.trust(StoreTrust.OFFLINE);
     assertThat(plain.download(ID, KEY)).isNotEmpty();
     for (FileCluster cluster : new FileCluster[] {home, plain}) {
