@@ -303,7 +303,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
-              summary: 'n1 has a stale catalog, and may miss revocations'
+              summary: 'n1 has a stale catalog, and rejects clients once it has expired'
               runbook: docs/operating/OPERATIONS.md#a-catalog-is-stale
   - interval: 1m
     input_series:

@@ -176,7 +176,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} has a stale catalog, and may miss revocations'
+          summary: '{{ $labels.instance }} has a stale catalog, and rejects clients once it has expired'
           runbook: docs/operating/OPERATIONS.md#a-catalog-is-stale
       - alert: QuorateSettingsRejected
         expr: 'quorate_settings_rejected == 1'

@@ -16,6 +16,7 @@ import io.quorate.client.admin.UserRequests;
 import io.quorate.client.admin.UserRequests.CreateApiKey;
 import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.model.certs.CertificateKind;
+import io.quorate.model.certs.Signer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.tls.ClientCa;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -130,8 +132,11 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     Path files = Objects.requireNonNullElse(directory, Path.of(access.tenant() + "-etcd"));
     CertificateAuthority authority =
         registered(admin, access, new CertificateAuthority(files.toAbsolutePath()));
+    String from = admin.call(new UserRequests.GetUser(user, tenant)).certificatesFrom();
+    Signer.Validity validity =
+        Signer.fromNow(LIFETIME).notBefore(from == null ? Instant.EPOCH : Instant.parse(from));
     Path certificate =
-        authority.issue(CertificateKind.CLIENT, user, List.of(), List.of(), LIFETIME);
+        authority.issue(CertificateKind.CLIENT, user, List.of(), List.of(), validity);
     return new Credentials(
         access.tenant(),
         user,

@@ -103,6 +103,7 @@ final class SharedCaCommand extends CommandGroup {
     options.print(
         admin.call(new SetSharedCa(name, pem, takeOver, etag, shown.isEmpty() ? "*" : null)),
         SharedCaCommand::text);
+    options.awaitRevocation();
   }
 
   @Command(
@@ -122,6 +123,7 @@ final class SharedCaCommand extends CommandGroup {
             .formatted(name, require(admin, name).bindings().size()),
         name);
     admin.call(new DeleteSharedCa(name));
+    options.awaitRevocation();
   }
 
   @Command(
@@ -155,6 +157,9 @@ final class SharedCaCommand extends CommandGroup {
     options.print(
         options.admin().call(new BindCommonName(name, commonName, tenant, roles, takeOver)),
         SharedCaCommand::text);
+    if (takeOver) {
+      options.awaitRevocation();
+    }
   }
 
   @Command(
@@ -181,6 +186,7 @@ final class SharedCaCommand extends CommandGroup {
             .formatted(commonName, binding.tenant()),
         commonName);
     admin.call(new UnbindCommonName(name, commonName));
+    options.awaitRevocation();
   }
 
   private static Optional<SharedCaInfo> find(Admin admin, String name) {

@@ -116,6 +116,9 @@ public final class TenantCommand extends CommandGroup {
                 + (window == null ? "" : " can read back: " + window(info))
                 + (window != null && etcd != null ? ", and" : "")
                 + (etcd == null ? "" : " has etcd's API " + (info.etcd() ? "on" : "off")));
+    if (Boolean.FALSE.equals(etcd)) {
+      options.awaitRevocation();
+    }
   }
 
   @Command(
@@ -124,6 +127,7 @@ public final class TenantCommand extends CommandGroup {
       footer = "  quorate tenant suspend acme")
   void suspend(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
     options.print(options.admin().suspendTenant(tenant.name), TenantCommand::state);
+    options.awaitRevocation();
   }
 
   @Command(
@@ -213,6 +217,7 @@ public final class TenantCommand extends CommandGroup {
         "This suspends tenant %s, and purges its data after %s.".formatted(tenant.name, grace),
         tenant.name);
     options.print(admin.deleteTenant(tenant.name, grace), TenantCommand::state);
+    options.awaitRevocation();
   }
 
   @Command(

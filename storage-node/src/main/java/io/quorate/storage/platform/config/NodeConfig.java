@@ -52,7 +52,7 @@ public record NodeConfig(
    *
    * @param secret authenticates nodes and gateways when there are no client certificates
    * @param masterKeys the keys that encrypt secrets in the catalog
-   * @param maxCatalogAgeMs above which direct clients are rejected; 0: no limit
+   * @param maxCatalogAgeMs above which direct clients are rejected
    */
   public record Cluster(
       String name,
