@@ -17,6 +17,7 @@ import io.quorate.client.admin.UserRequests.CreateApiKey;
 import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.model.certs.CertificateKind;
 import io.quorate.model.certs.Signer;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.tls.ClientCa;
@@ -104,11 +105,11 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
   /**
    * Sets a client up.
    *
-   * @param roles of the user, if it must be created
+   * @param roles that the user must have; null for those of an existing user, or else writer
    * @param directory holds the tenant's authority and its certificates; null for {@code
    *     TENANT-etcd}
    */
-  public Credentials run(String user, List<String> roles, @Nullable Path directory)
+  public Credentials run(String user, @Nullable List<String> roles, @Nullable Path directory)
       throws IOException {
     EtcdAccess access = requirePort();
     if (access.shards() != 1) {
@@ -147,21 +148,20 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
         null);
   }
 
-  boolean hasRoles(String user, List<String> roles) {
-    Admin admin = connection.client().admin();
-    return Set.copyOf(admin.call(new UserRequests.GetUser(user, tenant)).roles())
-        .equals(Set.copyOf(roles));
-  }
-
-  private void createUser(Admin admin, String user, List<String> roles) {
+  private void createUser(Admin admin, String user, @Nullable List<String> roles) {
     var known =
         emptyIf(ErrorCode.NOT_FOUND, () -> admin.call(new UserRequests.GetUser(user, tenant)));
     if (known.isEmpty()) {
-      var _ = admin.call(new CreateUser(user, roles, null, true, tenant));
+      List<String> granted = Objects.requireNonNullElse(roles, List.of(Role.WRITER.id()));
+      var _ = admin.call(new CreateUser(user, granted, null, true, tenant));
     } else if (known.get().disabled()) {
       throw CliException.conflict(
           "user %s is disabled; enable it first with `quorate user enable`, or choose another name"
               .formatted(user));
+    } else if (roles != null && !Set.copyOf(roles).equals(Set.copyOf(known.get().roles()))) {
+      throw CliException.conflict(
+          "user %s exists with other roles (%s); change them with `quorate user update`, or choose another name"
+              .formatted(user, String.join(", ", known.get().roles())));
     }
   }
 

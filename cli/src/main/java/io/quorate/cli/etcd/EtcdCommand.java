@@ -18,7 +18,6 @@ import io.quorate.client.admin.EtcdRequests.EtcdAccess;
 import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
 import io.quorate.client.admin.EtcdRequests.SetClientCas;
 import io.quorate.client.admin.SharedCaRequests.CaBindingInfo;
-import io.quorate.proto.auth.Role;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,9 +75,9 @@ public final class EtcdCommand extends CommandGroup {
               names = "--role",
               paramLabel = "ROLE",
               split = ",",
-              defaultValue = "writer",
-              description = "Roles of a new user (default: ${DEFAULT-VALUE}).")
-          List<String> roles,
+              description =
+                  "The user's roles (default for a new user: writer). An existing user must have exactly these.")
+          @Nullable List<String> roles,
       @Option(
               names = "--dir",
               paramLabel = "DIR",
@@ -86,11 +85,8 @@ public final class EtcdCommand extends CommandGroup {
                   "Directory of the authority and the certificate (default: ./TENANT-etcd).")
           @Nullable Path directory)
       throws IOException {
-    EtcdClientSetup setup = setup(options, scope);
-    options.print(setup.run(user, roles, directory), EtcdClientSetup.Credentials::text);
-    boolean isDefault = roles.equals(List.of(Role.WRITER.id()));
-    shell.warnIfIgnored(
-        !isDefault && !setup.hasRoles(user, roles), "--role", "the user exists with other roles");
+    options.print(
+        setup(options, scope).run(user, roles, directory), EtcdClientSetup.Credentials::text);
   }
 
   @Command(
