@@ -3,6 +3,7 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fake.FakeGateway;
+import io.quorate.proto.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,6 +155,18 @@ class LockCommandsTest {
     assertThat(result.code()).as(result.err()).isEqualTo(5);
     assertThat(result.err()).contains("lost");
     assertThat(runs(background)).isFalse();
+  }
+
+  @Test
+  void aLossThatOnlyTheReleaseShowsFailsTheCommand() {
+    gateway.beforeRequest(request -> {
+      if (request.equals("DELETE /v1/leases/1")) {
+        gateway.refuseNext(ErrorCode.LEASE_NOT_FOUND);
+      }
+    });
+    Cli.Result result = cli.run("lock", "deploy", "--", "true");
+    assertThat(result.code()).as(result.err()).isEqualTo(ExitCode.UNAVAILABLE);
+    assertThat(result.err()).contains("was lost");
   }
 
   @Test

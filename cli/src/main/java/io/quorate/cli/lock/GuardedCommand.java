@@ -9,6 +9,7 @@ import io.quorate.cli.process.ProgramOptions;
 import io.quorate.cli.process.SupervisedProgram;
 import io.quorate.client.Held;
 import io.quorate.client.Lease;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,7 @@ record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
   }
 
   private int run(List<String> command) throws IOException, InterruptedException {
+    boolean isReleased = false;
     try {
       if (command.isEmpty()) {
         shell.out().println(held.fencingToken());
@@ -64,11 +66,18 @@ record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
               new String(held.key(), StandardCharsets.UTF_8),
               "QUORATE_LEASE",
               Long.toString(held.lease().id()));
-      return await(new SupervisedProgram(command, variables, options));
+      int exitCode = await(new SupervisedProgram(command, variables, options));
+      isReleased = true;
+      if (!release() && exitCode == ExitCode.OK) {
+        throw lost("its lease ended before the release");
+      }
+      return exitCode;
     } catch (ExecutionException e) {
       throw new IllegalStateException("the loss of a lease is a value", e);
     } finally {
-      release();
+      if (!isReleased) {
+        var _ = release();
+      }
     }
   }
 
@@ -108,11 +117,16 @@ record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
     return new CliException(ExitCode.UNAVAILABLE, "the lock or leadership was lost: " + why);
   }
 
-  private void release() {
+  /** Returns false if the lock or leadership was lost before. */
+  private boolean release() {
     try {
       held.close();
     } catch (QuorateException e) {
+      if (e.code() == ErrorCode.LEASE_NOT_FOUND) {
+        return false;
+      }
       shell.say("can't release the lock or leadership; it expires with its lease: " + e.detail());
     }
+    return true;
   }
 }
