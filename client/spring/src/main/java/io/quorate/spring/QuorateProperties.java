@@ -18,7 +18,7 @@ record QuorateProperties(
     @DefaultValue("") String token,
     @DefaultValue("") String tokenFile,
     @DefaultValue("") String issuerTokenFile,
-    @DefaultValue("default") String tenant,
+    @DefaultValue("") String tenant,
     @DefaultValue("") String ca,
     @DefaultValue("10s") Duration timeout,
     @DefaultValue ConfigSettings config,
@@ -65,7 +65,7 @@ record QuorateProperties(
   }
 
   private List<String> identity() {
-    return token.isBlank() ? List.of(tokenFile, issuerTokenFile, tenant) : List.of(token);
+    return token.isBlank() ? List.of(tokenFile, issuerTokenFile, tenant) : List.of(token, tenant);
   }
 
   /** Sends no request, so it succeeds while the cluster is unreachable. */
@@ -78,6 +78,9 @@ record QuorateProperties(
       builder.tokens(new RotatingTokenFile(Path.of(tokenFile)));
     } else if (!issuerTokenFile.isBlank()) {
       builder.issuerTokenFile(Path.of(issuerTokenFile), tenant.isBlank() ? "default" : tenant);
+    }
+    if (!tenant.isBlank()) {
+      builder.requireTenant(tenant);
     }
     if (!ca.isBlank()) {
       builder.ca(Path.of(ca));

@@ -59,6 +59,7 @@ final class TestTenantListener
     Map<String, Object> properties = new HashMap<>();
     properties.put("quorate.url", tenant.url().toString());
     properties.put("quorate.token", tenant.token());
+    properties.put("quorate.tenant", "");
     properties.put("quorate.ca", "");
     properties.put(STARTED, true);
     environment.getPropertySources().addFirst(new MapPropertySource("quorateTest", properties));

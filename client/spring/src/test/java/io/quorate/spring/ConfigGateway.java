@@ -61,6 +61,10 @@ final class ConfigGateway implements AutoCloseable {
           exchange, 200, Map.of("access_token", issued, "token_type", "Bearer", "expires_in", 900));
       return;
     }
+    if (exchange.getRequestURI().getPath().equals("/v1/auth/whoami")) {
+      respond(exchange, 200, Map.of("tenant", "production"));
+      return;
+    }
     String prefix =
         exchange.getRequestURI().getQuery().replaceFirst(".*(?:prefix|start)=([^&]*).*", "$1");
     if (!("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {

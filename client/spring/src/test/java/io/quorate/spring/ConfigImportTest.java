@@ -166,6 +166,13 @@ final class ConfigImportTest extends ApplicationFixture {
   }
 
   @Test
+  void aTokenMustBeOfTheNamedTenant() {
+    assertThatThrownBy(() -> start("quorate:shop/", "quorate.tenant=staging"))
+        .hasStackTraceContaining("the token is for tenant production, not for staging");
+    start("quorate:shop/", "quorate.tenant=production");
+  }
+
+  @Test
   void aTokenWinsOverAnIssuersToken() {
     start("quorate:shop/", "quorate.issuer-token-file=" + directory.resolve("absent"));
     assertThat(health()).isEqualTo("UP");
