@@ -61,8 +61,8 @@ class Gateways:
         if any(url in urls for urls in _forbidden):
             raise PermissionDeniedError(
                 "permission_denied",
-                f"this test uses the test server, but the client uses {url} from QUORATE_URL;"
-                " create the client in the test, or set pytest's option quorate_isolation=session",
+                f"a test can't use the cluster of QUORATE_URL ({url}); create the client in a test"
+                " with the fixture quorate_tenant, or set pytest's option quorate_isolation=session",
             )
 
     def _new_tls(self) -> ssl.SSLContext:

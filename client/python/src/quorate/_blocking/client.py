@@ -29,7 +29,7 @@ class Client(BlockingKeys, Resource):
         issuer_token_file: A file with an issuer's token, instead of `token`. The default is
             QUORATE_ISSUER_TOKEN_FILE.
         tenant: The tenant that the issuer's token signs in to. The default is QUORATE_TENANT, or
-            "default".
+            "default". Any other token must be of this tenant, if one is named.
         ca: A PEM file of trusted authorities. The default is QUORATE_CA, or the system's.
         timeout: The seconds that a call may take, including its retries.
     """

@@ -108,11 +108,6 @@ public final class Batch {
     return add(ClientOperation.expire(key, 0).when(condition));
   }
 
-  /** Whether it has increments, appends or changes of TTLs, which must never be applied twice. */
-  boolean hasUpdates() {
-    return operations.stream().anyMatch(one -> one.operation().kind().isUpdate());
-  }
-
   /** Whether another put of that key and value would keep the batch within the server's limits. */
   public boolean hasRoomFor(byte[] key, byte[] value) {
     // JSON escapes a byte to at most six. Only if that bound fails is the exact size computed.
