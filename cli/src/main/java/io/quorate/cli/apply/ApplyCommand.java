@@ -7,6 +7,7 @@ import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Units;
 import io.quorate.client.QuorateClient;
+import io.quorate.proto.bytes.ControlCharacters;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,7 +73,10 @@ public final class ApplyCommand extends ResultCommand {
                     + " "
                     + step.target()
                     + "\n"
-                    + String.join("\n", step.differences()).indent(2))
+                    + step.differences().stream()
+                        .map(ControlCharacters::escape)
+                        .collect(Collectors.joining("\n"))
+                        .indent(2))
             .collect(Collectors.joining());
     String changes = Units.count(steps.size(), "change");
     if (steps.isEmpty()) {

@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,11 +136,11 @@ record Rebuild(
     return TimeSpan.parseMs(interval.matches("[0-9]+") ? interval + "ms" : interval).orElse(60_000);
   }
 
-  private static String newestBackups(StoreSummary store) {
+  private static List<String> newestBackups(StoreSummary store) {
     return store.clusterBackups().stream()
         .limit(MAX_NAMED_BACKUPS)
         .map(backup ->
-            "\n  %s of %s, cluster %s%s"
+            "  %s of %s, cluster %s%s"
                 .formatted(
                     backup.backupId(),
                     backup.createdAt(),
@@ -149,7 +148,7 @@ record Rebuild(
                     store.unauthenticated().contains(backup.backupId())
                         ? ", not authenticated"
                         : ""))
-        .collect(Collectors.joining());
+        .toList();
   }
 
   private RestoreCluster request(String backupId, @Nullable String time, boolean takesOver) {
@@ -227,24 +226,23 @@ record Rebuild(
             .max(Comparator.comparing(backup -> Instant.parse(backup.createdAt())))
             .orElseThrow(() ->
                 CliException.notFound(
-                    "the store has no cluster backup%s; if the store has moved, give --backup-store, and if it is lost, give a downloaded backup as --backup ./FILE"
-                            .formatted(namedBackup == null ? "" : " " + namedBackup)
-                        + newestBackups(store)));
+                        "the store has no cluster backup%s; if the store has moved, give --backup-store, and if it is lost, give a downloaded backup as --backup ./FILE"
+                            .formatted(namedBackup == null ? "" : " " + namedBackup))
+                    .followedBy(newestBackups(store)));
     if (namedBackup == null && !chosen.clusterId().equals(file.clusterId())) {
       throw CliException.conflict(
-          ("the store's newest backup, %s, is of another cluster than the recovery file. If that cluster was rebuilt from this one, add --backup %1$s."
-                  + " The newest backups are:%2$s")
-              .formatted(chosen.backupId(), newestBackups(store)));
+              ("the store's newest backup, %s, is of another cluster than the recovery file. If that cluster was rebuilt from this one, add --backup %1$s."
+                      + " The newest backups are:")
+                  .formatted(chosen.backupId()))
+          .followedBy(newestBackups(store));
     }
     if (store.unauthenticated().contains(chosen.backupId()) && !acceptsBackup) {
       throw CliException.conflict(
-          ("backup %s is not authenticated, so anyone who can write to the store can have forged it."
-                  + " If you trust it, as a backup of an earlier release or of a cluster without a key, add --backup %1$s --accept-backup%2$s."
-                  + " Otherwise name another --backup. The newest backups are:%3$s")
-              .formatted(
-                  chosen.backupId(),
-                  rehearses ? ", which a rehearsal can't do" : "",
-                  newestBackups(store)));
+              ("backup %s is not authenticated, so anyone who can write to the store can have forged it."
+                      + " If you trust it, as a backup of an earlier release or of a cluster without a key, add --backup %1$s --accept-backup%2$s."
+                      + " Otherwise name another --backup. The newest backups are:")
+                  .formatted(chosen.backupId(), rehearses ? ", which a rehearsal can't do" : ""))
+          .followedBy(newestBackups(store));
     }
     if (Instant.now().isBefore(Instant.parse(chosen.createdAt()))) {
       throw CliException.conflict(
