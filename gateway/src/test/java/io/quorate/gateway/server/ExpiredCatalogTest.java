@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.Eventually;
@@ -63,7 +64,9 @@ final class ExpiredCatalogTest {
       FakeCluster cluster = FakeCluster.start(vertx, 1, 1, 1);
       cluster.raiseTo(FormatLevel.LONG_RUNNING);
       List<HostPort> seeds = List.of(new HostPort("127.0.0.1", cluster.node("n1").port()));
-      Gateway gateway = RealGateway.of(vertx, FakeCluster.SECRET, seeds, 3_000, Optional.of(etcd));
+      Gateway gateway =
+          RealGateway.of(
+              vertx, FakeCluster.SECRET, seeds, 3_000, AuthConfig.DEFAULTS, Optional.of(etcd));
       gateway.start().await();
       Eventually.until(gateway::ready);
 

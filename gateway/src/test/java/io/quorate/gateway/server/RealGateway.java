@@ -6,6 +6,7 @@ import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.model.catalog.CatalogAge;
+import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.config.HostPort;
 import io.quorate.runtime.discovery.FixedAddress;
 import io.quorate.runtime.settings.LiveConfig;
@@ -24,9 +25,20 @@ public final class RealGateway {
    * Not started; on free ports.
    *
    * @param secret of the cluster
+   * @param masterKey of its nodes
    */
-  public static Gateway of(Vertx vertx, String secret, List<HostPort> nodes) {
-    return of(vertx, secret, nodes, CatalogAge.DEFAULT_MAX_MS, Optional.empty());
+  public static Gateway of(Vertx vertx, String secret, String masterKey, List<HostPort> nodes) {
+    AuthConfig usual = AuthConfig.DEFAULTS;
+    AuthConfig auth =
+        new AuthConfig(
+            usual.loginWorkers(),
+            usual.loginQueue(),
+            usual.wrongPasswords(),
+            usual.issuers(),
+            MasterKeySource.text(masterKey),
+            usual.lifetimes(),
+            usual.proxies());
+    return of(vertx, secret, nodes, CatalogAge.DEFAULT_MAX_MS, auth, Optional.empty());
   }
 
   static Gateway of(
@@ -34,6 +46,7 @@ public final class RealGateway {
       String secret,
       List<HostPort> nodes,
       long maxCatalogAgeMs,
+      AuthConfig auth,
       Optional<EtcdConfig> etcd) {
     HostPort anyPort = new HostPort("127.0.0.1", 0);
     GatewayConfig config =
@@ -56,7 +69,7 @@ public final class RealGateway {
                 1,
                 BatchLimits.DEFAULTS,
                 RateLimits.NONE),
-            AuthConfig.DEFAULTS,
+            auth,
             true,
             Map.of(),
             GatewayConfig.Telemetry.NONE,

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
+import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which backups a schedule that keeps one deletes, after its nodes have started elsewhere. */
+/** Which backups and signing keys a cluster keeps, after its nodes have started elsewhere. */
 @SlowTest
 @Tag(Suite.BACKUP)
 class ClusterCloneTest extends BackupCalls {
@@ -53,8 +54,25 @@ class ClusterCloneTest extends BackupCalls {
   }
 
   @Test
+  void aCloneServesNoSigningKeyOfItsOriginal() {
+    List<SigningKeyRecord> original = cluster.catalog().getSigningKeysList();
+    cluster.stopAll();
+    NODES.forEach(cluster::move);
+
+    cluster.startAndAwaitReady();
+
+    for (String nodeId : NODES) {
+      assertThat(cluster.catalog(nodeId).getSigningKeysList())
+          .singleElement()
+          .extracting(SigningKeyRecord::getPublicKey)
+          .isNotEqualTo(original.getFirst().getPublicKey());
+    }
+  }
+
+  @Test
   void aClusterWhoseNodesMoveOneByOneRemainsTheOriginal() throws Exception {
     long createdAtMs = cluster.catalog().getCluster().getCreatedAtMs();
+    List<SigningKeyRecord> keys = cluster.catalog().getSigningKeysList();
     for (String nodeId : NODES) {
       cluster.stop(nodeId);
       cluster.move(nodeId);
@@ -68,6 +86,7 @@ class ClusterCloneTest extends BackupCalls {
     String newest = scheduledBackup();
 
     assertThat(list("")).extracting(BackupInfo::backupId).containsExactly(newest);
+    assertThat(cluster.catalog().getSigningKeysList()).isEqualTo(keys);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.quorate.storage.cluster.catalog;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.model.catalog.CatalogAge;
 import io.quorate.model.catalog.CatalogOrder;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class CatalogFeed {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFeed.class);
 
+  /** The reason for {@link #hasForeignKeys}. */
+  public static final String FOREIGN_KEYS =
+      "the node's data was copied or has moved, and waits for signing keys of its own; retry in a few seconds";
+
   private final List<Consumer<CatalogView>> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> ageListeners = new CopyOnWriteArrayList<>();
   private final CatalogAge age;
@@ -34,6 +40,7 @@ public final class CatalogFeed {
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile CatalogContent local = CatalogContent.EMPTY;
   private volatile @Nullable Routing routing;
+  private volatile LongSupplier clonedAtMs = () -> 0;
 
   private record Routing(long revision, RoutingTable table) {}
 
@@ -53,6 +60,21 @@ public final class CatalogFeed {
   public CatalogFeed(CatalogAge age, Predicate<CatalogView> mayFollow) {
     this.age = age;
     this.mayFollow = mayFollow;
+  }
+
+  /** Sets the time before which signing keys are those of a clone's original. */
+  public void distrustKeysBefore(LongSupplier timeMs) {
+    clonedAtMs = timeMs;
+  }
+
+  /**
+   * Whether no server may use the view, because its tokens would open the original of this clone.
+   * That lasts until the leader of {@code meta} has replaced the keys, or a peer has shown that
+   * only this node has moved. During an upgrade, the leader may be unable to replace them.
+   */
+  public boolean hasForeignKeys(CatalogView view) {
+    return SigningKeyPlan.hasKeyBefore(view, clonedAtMs.getAsLong())
+        && FormatLevel.SUPPORTED.isActiveIn(view);
   }
 
   public CatalogAge age() {
@@ -88,6 +110,9 @@ public final class CatalogFeed {
   public CatalogView requireUnexpired() {
     CatalogView view = require();
     age.requireUnexpired(view);
+    if (hasForeignKeys(view)) {
+      throw ErrorCode.UNAVAILABLE.error(FOREIGN_KEYS);
+    }
     return view;
   }
 

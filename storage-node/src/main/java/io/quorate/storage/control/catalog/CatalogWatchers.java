@@ -82,7 +82,12 @@ final class CatalogWatchers {
       isPending = false;
       // The age is read first, so that it is not that of a later view.
       CatalogView confirmation = feed.age().message(requestedAtNanos);
-      send(feed.require());
+      CatalogView view = feed.require();
+      if (feed.hasForeignKeys(view)) {
+        fail(GrpcFailure.of(ErrorCode.UNAVAILABLE, CatalogFeed.FOREIGN_KEYS));
+        return;
+      }
+      send(view);
       if (acceptsConfirmations) {
         grpc.response().write(confirmation);
       }

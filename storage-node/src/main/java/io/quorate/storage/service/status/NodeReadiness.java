@@ -81,6 +81,9 @@ public final class NodeReadiness {
     if (view.filter(feed.age()::isExpired).isPresent()) {
       checks.add(new Check("catalog_age", false, "older than cluster.max_catalog_age_ms"));
     }
+    if (view.filter(feed::hasForeignKeys).isPresent()) {
+      checks.add(new Check("signing_keys", false, CatalogFeed.FOREIGN_KEYS));
+    }
     replay(checks);
     view.ifPresent(known -> membership(known, checks));
     if (view.filter(known -> Memberships.isCutOff(identity.get().nodeId(), known)).isPresent()) {
@@ -118,7 +121,7 @@ public final class NodeReadiness {
         + self.nodeId()
         + ". If all"
         + " nodes have lost their data, stop them, empty all their data directories, this one too,"
-        + " and only then start them again";
+        + " start them again, and run quorate node --config FILE --found on one";
   }
 
   private String whyNotListed(CatalogView view) {

@@ -48,7 +48,8 @@ final class TwoTenants implements AutoCloseable {
     nodes.awaitReady();
     String address = nodes.addressOf(NODE);
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-    gateway = RealGateway.of(vertx, TestCluster.SECRET, List.of(new HostPort("127.0.0.1", port)));
+    List<HostPort> seeds = List.of(new HostPort("127.0.0.1", port));
+    gateway = RealGateway.of(vertx, TestCluster.SECRET, TestCluster.MASTER_KEY, seeds);
     await(gateway.start());
     tokens = new TokenForge(nodes.catalog(NODE), endedSession(address));
     calls = new Calls("127.0.0.1:" + gateway.port(), address);
