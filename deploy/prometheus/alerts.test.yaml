@@ -396,6 +396,22 @@ tests:
               runbook: docs/operating/OPERATIONS.md#keys-stay-locked
   - interval: 1m
     input_series:
+      - {series: 'quorate_backup_missing{instance="n1"}', values: '1x8 0x21'}
+      - {series: 'quorate_backup_missing{instance="n2"}', values: '0x10 1x9 0x9'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: QuorateBackupMissing
+      - eval_time: 18m
+        alertname: QuorateBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'The cluster has no backup from which it could be rebuilt'
+              runbook: docs/operating/BACKUP.md#findings
+      - eval_time: 28m
+        alertname: QuorateBackupMissing
+  - interval: 1m
+    input_series:
       - {series: 'quorate_backup_overdue_seconds{instance="n1"}', values: '4000x20'}
     alert_rule_test:
       - eval_time: 15m

@@ -242,6 +242,13 @@ groups:
         annotations:
           summary: 'A transaction has locked keys in {{ $labels.group }} for {{ $value | humanizeDuration }}'
           runbook: docs/operating/OPERATIONS.md#keys-stay-locked
+      - alert: QuorateBackupMissing
+        expr: 'max by (cluster, namespace) (max_over_time(quorate_backup_missing[5m])) > 0'
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The cluster has no backup from which it could be rebuilt'
+          runbook: docs/operating/BACKUP.md#findings
       - alert: QuorateBackupOverdue
         expr: 'max by (cluster, namespace) (quorate_backup_overdue_seconds) > 3600'
         for: 0m

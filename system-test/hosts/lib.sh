@@ -68,8 +68,9 @@ await() {
 }
 
 # Reads the metrics port, which costs less than a start of the CLI.
-is_healthy() { on "$1" "curl -sS -m 20 --cacert /etc/quorate/ca.pem https://10.0.0.$1:8201/health" | jq -e '., .state == "healthy"'; }
-await_health() { await "the cluster is not healthy" is_healthy "$1"; }
+is_healthy() { on "$1" "curl -sS -m 20 --cacert /etc/quorate/ca.pem https://10.0.0.$1:8201/health" | jq -e --arg code "${2:-}" '., ([.findings[].code] | join(" ")) == $code'; }
+# A cluster without a store has one finding, whose code is then $2.
+await_health() { await "the cluster is not healthy" is_healthy "$@"; }
 
 # Prints the serial number of the certificate that port $2 of host $1 shows.
 serial() { "$hosts" net timeout 30 openssl s_client -connect "10.0.0.$1:$2" </dev/null 2>/dev/null | openssl x509 -noout -serial; }

@@ -32,7 +32,7 @@ record Configs(DevLayout layout, int cores) {
   private static final String JOIN = "join";
   private static final String BACKUP = "backup";
   private static final String ARCHIVE_INTERVAL = "archive_interval_ms";
-  private static final int DEMO_ARCHIVE_INTERVAL_MS = 1_000;
+  private static final String REQUIRED = "required";
 
   /** YAML is read and written through Jackson's tree model. */
   private static final ObjectMapper YAML = new ObjectMapper();
@@ -47,9 +47,6 @@ record Configs(DevLayout layout, int cores) {
     topology.nodes().forEach(node -> peers.put(node.id(), node.address()));
     for (Topology.Service node : topology.nodes()) {
       ObjectNode config = node(topology, node);
-      if (new DemoState(layout).isPending()) {
-        config.withObjectProperty(BACKUP).put(ARCHIVE_INTERVAL, DEMO_ARCHIVE_INTERVAL_MS);
-      }
       config.set("peers", peers);
       config
           .putObject("bootstrap")
@@ -75,7 +72,7 @@ record Configs(DevLayout layout, int cores) {
     Files.createDirectories(file.getParent());
     PrivateFiles.write(file, token);
     ObjectNode config = node(topology, node);
-    // The archive would have a gap whenever a node without this setting leads a group.
+    // All nodes must agree on this setting.
     JsonNode backup = load(layout.config(topology.nodes().get(0).id())).path(BACKUP);
     if (backup.has(ARCHIVE_INTERVAL)) {
       config.withObjectProperty(BACKUP).set(ARCHIVE_INTERVAL, backup.get(ARCHIVE_INTERVAL));
@@ -115,7 +112,10 @@ record Configs(DevLayout layout, int cores) {
 
   private void backup(ObjectNode config, String nodeId) throws IOException {
     Files.createDirectories(layout.backups());
-    config.putObject(BACKUP).put("directory", relative(nodeId, layout.backups()));
+    config
+        .putObject(BACKUP)
+        .put("directory", relative(nodeId, layout.backups()))
+        .put(REQUIRED, "false");
   }
 
   /**
@@ -141,6 +141,7 @@ record Configs(DevLayout layout, int cores) {
       if (!config.has(BACKUP)) {
         backup(config, node.id());
       }
+      config.withObjectProperty(BACKUP).putIfAbsent(REQUIRED, TextNode.valueOf("false"));
       if (config.has(JOIN)) {
         join(config, topology, node);
       } else {

@@ -32,7 +32,7 @@ record DemoData(DevClients clients) {
           + DemoHistory.KEY
           + ", the lock "
           + LOCK
-          + " and a backup; changes are archived for restores to a time";
+          + " and a backup";
   private static final Duration LOCK_TTL = Duration.ofDays(30);
   private static final StorageQuota QUOTA = new StorageQuota(64L << 20, 10_000L, null);
   private static final long POLL_MS = 100;

@@ -45,7 +45,12 @@ record TestServer(String url, String token, String operatorToken) {
           "QUORATE_LIMITS_REQUEST_TIMEOUT_MS", "30s",
           "QUORATE_LOG_SLOW_REQUEST_MS", "0");
 
-  private static final Map<String, String> NODE_SETTINGS = Map.of("QUORATE_LOG_SLOW_WRITE_MS", "0");
+  /** The store is discarded too, and a nightly backup would make tests depend on the hour. */
+  private static final Map<String, String> NODE_SETTINGS =
+      Map.of(
+          "QUORATE_LOG_SLOW_WRITE_MS", "0",
+          "QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "0",
+          "QUORATE_BACKUP_DEFAULT_SCHEDULE", "false");
 
   /** Returns when the cluster serves. */
   static TestServer start(DevLayout layout) throws IOException, InterruptedException {

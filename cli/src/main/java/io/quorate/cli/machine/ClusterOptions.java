@@ -140,9 +140,6 @@ final class ClusterOptions {
   }
 
   private static void setStore(String location, SharedConfiguration.Builder shared) {
-    shared.putSettings(
-        "backup.archive_interval_ms",
-        shared.getSettingsOrDefault("backup.archive_interval_ms", "1m"));
     Matcher bucket = BUCKET.matcher(location);
     if (!bucket.matches()) {
       UsageChecks.check(

@@ -4,8 +4,6 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.job.JobWait;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
-import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
-import io.quorate.client.admin.BackupRequests.ScheduleBackups;
 import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.ListJobs;
@@ -14,7 +12,9 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.function.Supplier;
 
-/** Makes and tests the first backup of a new or rebuilt cluster, and schedules further ones. */
+/**
+ * Makes and tests the first backup of a new or rebuilt cluster, which proves that its store works.
+ */
 record FirstBackup(Shell shell, Admin admin) {
   private static final String REPEAT = "Remove the cause, and repeat this command";
   private static final int MAX_ATTEMPTS = 20;
@@ -23,14 +23,6 @@ record FirstBackup(Shell shell, Admin admin) {
     shell.say("Making and testing a first backup...");
     JobInfo made = complete(() -> admin.call(new CreateBackup(Principal.SYSTEM_TENANT)));
     var _ = complete(() -> admin.call(new TryBackup(made.target().substring("backup/".length()))));
-    if (admin.call(new ListBackupSchedules()).stream()
-        .noneMatch(schedule -> schedule.tenant().equals(Principal.SYSTEM_TENANT))) {
-      var _ =
-          admin.call(
-              new ScheduleBackups(
-                  Principal.SYSTEM_TENANT, "0 3 * * *", null, 7, null, null, null, true));
-      shell.say("The cluster makes and tests a backup each night at 3:00 UTC, and keeps seven.");
-    }
   }
 
   private JobInfo complete(Supplier<JobInfo> begin) {

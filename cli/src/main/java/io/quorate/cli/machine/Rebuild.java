@@ -81,7 +81,6 @@ record Rebuild(
       UsageChecks.check(
           download().isPresent(),
           "the recovery file names no backup store; give --backup-store, or a downloaded backup as --backup");
-      shared.removeSettings("backup.archive_interval_ms");
     }
     return shared.build();
   }
@@ -118,8 +117,7 @@ record Rebuild(
     if (!file.isProvisional()) {
       origins.add(file.clusterId());
     }
-    new OldCluster(shell, file, archiveIntervalMs(shared, "1m"))
-        .requireStopped(origins, store, reader);
+    new OldCluster(shell, file, archiveIntervalMs(shared)).requireStopped(origins, store, reader);
   }
 
   /** Without a store, only the recovery file knows the old cluster. */
@@ -131,8 +129,8 @@ record Rebuild(
     }
   }
 
-  private static long archiveIntervalMs(SharedConfiguration shared, String ifAbsent) {
-    String interval = shared.getSettingsOrDefault("backup.archive_interval_ms", ifAbsent);
+  private static long archiveIntervalMs(SharedConfiguration shared) {
+    String interval = shared.getSettingsOrDefault("backup.archive_interval_ms", "1m");
     return TimeSpan.parseMs(interval.matches("[0-9]+") ? interval + "ms" : interval).orElse(60_000);
   }
 
@@ -189,9 +187,9 @@ record Rebuild(
         store.archivedUntilMs().getOrDefault(backup.clusterId(), 0L)
             > Instant.parse(Objects.requireNonNullElse(backup.stateAt(), backup.createdAt()))
                 .toEpochMilli();
-    if (!hasArchive && archiveIntervalMs(file.shared(), "0") > 0) {
+    if (!hasArchive && Preflight.hasStore(file.shared()) && archiveIntervalMs(file.shared()) > 0) {
       throw CliException.conflict(
-          "the cluster had an archive, but the store has none after the backup of "
+          "the cluster should have an archive, but the store has none after the backup of "
               + backup.createdAt()
               + ". If the store is a copy, complete it. To rebuild without any later writes, add --at backup");
     } else if (!hasArchive) {

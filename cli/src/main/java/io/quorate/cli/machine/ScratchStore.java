@@ -17,6 +17,9 @@ record ScratchStore(MachineFiles files) {
   SharedConfiguration addTo(SharedConfiguration shared) {
     return shared.toBuilder()
         .putSettings("backup.directory", directory())
+        .putSettings("backup.archive_interval_ms", "0")
+        .putSettings("backup.default_schedule", "false")
+        .putSettings("backup.required", "false")
         .removeSettings(Rebuild.READ_ONLY)
         .build();
   }

@@ -67,6 +67,7 @@ class TopologyTest {
               event_loops: 2
             backup:
               directory: ../backups
+              required: false
             peers:
               n1: 127.0.0.1:7001
             bootstrap:

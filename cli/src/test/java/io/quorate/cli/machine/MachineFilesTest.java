@@ -366,8 +366,8 @@ final class MachineFilesTest {
             Files.writeString(
                 root.resolve("recovery"),
                 RECOVERY_FILE
-                    .replace("cluster.name", "backup.archive_interval_ms")
-                    .replace("prod", "1m")));
+                    .replace("cluster.name", "backup.directory")
+                    .replace("prod", "/backups")));
     StoreSummary store = new StoreSummary(List.of(backup("a", "old", 2020)), true, Map.of());
 
     assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false, false).plan(store, ""))

@@ -169,7 +169,7 @@ public final class TestCluster implements AutoCloseable {
           %s
           bootstrap: %s
           raft: {election_timeout_ms: %s}
-          backup: {directory: backups, archive_interval_ms: %s}
+          backup: {directory: backups, archive_interval_ms: %s, default_schedule: false, required: false}
           %s
           """
               .formatted(

@@ -36,6 +36,14 @@ public final class DevCluster implements AutoCloseable {
   private static final Pattern ETCD_LISTEN = Pattern.compile("(?s)etcd:.*?listen: \"?([0-9.:]+)");
   private static final Pattern SERVES = Pattern.compile("serves on port (\\d+)");
 
+  private static final String SCHEDULE = "QUORATE_BACKUP_DEFAULT_SCHEDULE";
+
+  /**
+   * Tests count backups, jobs and writes, so they have a schedule or an archive only on request.
+   */
+  public static final Map<String, String> WITHOUT_BACKUPS =
+      Map.of(SCHEDULE, "false", "QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "0");
+
   /** How a cluster is started. */
   public record Options(int nodes, int groups, Map<String, String> environment, boolean tls) {
     public static final Options DEFAULT = new Options(4, Map.of());
@@ -46,6 +54,13 @@ public final class DevCluster implements AutoCloseable {
 
     public Options(int groups, Map<String, String> environment, boolean tls) {
       this(3, groups, environment, tls);
+    }
+
+    /** Leaves the archive to the nodes' files, and so to the product's default. */
+    public Options withDefaultArchive() {
+      Map<String, String> all = new HashMap<>(environment);
+      all.putIfAbsent(SCHEDULE, "false");
+      return new Options(nodes, groups, Map.copyOf(all), tls);
     }
 
     /**
@@ -114,7 +129,8 @@ public final class DevCluster implements AutoCloseable {
     System.out.println("starting a cluster in " + data);
     Distribution.deleteTree(data);
     preparation.prepare(data);
-    DevCluster cluster = new DevCluster(data, options);
+    DevCluster cluster =
+        new DevCluster(data, more.contains("--demo") ? options.withDefaultArchive() : options);
     Runtime.getRuntime().addShutdownHook(cluster.reaper);
     try {
       List<String> wishes =
@@ -215,6 +231,9 @@ public final class DevCluster implements AutoCloseable {
   /** In which its processes are started. */
   public Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>(distribution.environment());
+    if (!options.environment().containsKey(SCHEDULE)) {
+      environment.putAll(WITHOUT_BACKUPS);
+    }
     environment.putAll(options.environment());
     return environment;
   }

@@ -26,6 +26,7 @@ import io.quorate.storage.control.job.JobRunner;
 import io.quorate.storage.control.job.TaskBackoff;
 import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
 import io.quorate.storage.control.job.backup.AcceptedKeys;
+import io.quorate.storage.control.job.backup.DefaultBackups;
 import io.quorate.storage.control.job.backup.ScheduledBackups;
 import io.quorate.storage.control.job.membership.AutomaticRepair;
 import io.quorate.storage.control.job.membership.MemberAdoption;
@@ -286,9 +287,11 @@ public final class MetaLeader {
     if (monotonicMs < nextTenantCheckMs && catalog.view().getJobsCount() == checkedJobs) {
       return Optional.empty();
     }
+    DefaultBackups defaults = new DefaultBackups(config.get().backup(), catalog.view());
     Optional<PlannedChange> next =
         tasks
             .plan("purge a tenant", () -> TenantPurger.next(catalog.view(), states, clock.time()))
+            .or(() -> tasks.plan("begin the default backups", () -> defaults.next(context)))
             .or(() ->
                 config.get().backup().isReadOnly()
                     ? Optional.empty()

@@ -138,6 +138,7 @@ public final class NodeBackups {
     this.surveyor =
         new BackupSurveyor(
             store,
+            () -> config.get().backup(),
             new StoreSurvey(store, restores, stopping),
             monitor,
             archiver,

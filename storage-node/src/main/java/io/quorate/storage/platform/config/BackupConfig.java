@@ -16,6 +16,8 @@ import java.util.Optional;
  *     restores; 0: never
  * @param bytesPerSecond a node's rate limit for backups; 0: no limit
  * @param isReadOnly whether the node must not change the store
+ * @param hasDefaultSchedule whether a store gives the cluster a schedule
+ * @param isRequired whether the cluster is in production, and so needs a backup
  */
 public record BackupConfig(
     Optional<Path> directory,
@@ -24,7 +26,9 @@ public record BackupConfig(
     long archiveMs,
     int ownerRestores,
     long bytesPerSecond,
-    boolean isReadOnly) {
+    boolean isReadOnly,
+    boolean hasDefaultSchedule,
+    boolean isRequired) {
   /**
    * A bucket in S3 or an S3-compatible store. Credentials come from the standard AWS sources.
    *
@@ -52,15 +56,22 @@ public record BackupConfig(
     VIRTUAL_HOST
   }
 
-  /** Only a store: no archive, no restores by owners, no rate limit of its own. */
+  /** Only a store: no archive, no schedule, no restores by owners, no rate limit of its own. */
   public BackupConfig(Optional<Path> directory, Optional<S3Bucket> bucket, MasterKeySource keys) {
-    this(directory, bucket, keys, 0, 0, 0, false);
+    this(directory, bucket, keys, 0, 0, 0, false, false, false);
   }
 
   public BackupConfig {
     if (directory.isPresent() && bucket.isPresent()) {
       throw new ConfigException("set either backup.directory or backup.s3.bucket");
     }
+    if (isReadOnly || (directory.isEmpty() && bucket.isEmpty())) {
+      archiveMs = 0;
+    }
+  }
+
+  public boolean hasStore() {
+    return directory.isPresent() || bucket.isPresent();
   }
 
   public boolean hasSameStoreAs(BackupConfig other) {
@@ -69,6 +80,14 @@ public record BackupConfig(
 
   BackupConfig withKeys(MasterKeySource other) {
     return new BackupConfig(
-        directory, bucket, other, archiveMs, ownerRestores, bytesPerSecond, isReadOnly);
+        directory,
+        bucket,
+        other,
+        archiveMs,
+        ownerRestores,
+        bytesPerSecond,
+        isReadOnly,
+        hasDefaultSchedule,
+        isRequired);
   }
 }

@@ -176,8 +176,19 @@ public final class NodeConfigFile {
           Setting.number("backup.bytes_per_second", 0, 0, 1L << 40)
               .means("Rate limit of a node's backups; 0: no limit")
               .reloadable(),
-          Setting.number("backup.archive_interval_ms", 0, 0, LONGEST_ARCHIVE_INTERVAL_MS)
-              .means("How often changes are archived for point-in-time restores; 0: never")
+          Setting.number("backup.archive_interval_ms", 60_000, 0, LONGEST_ARCHIVE_INTERVAL_MS)
+              .means(
+                  "How often changes are archived in the store, for point-in-time restores; 0: never")
+              .reloadable(),
+          Setting.text(
+                  "backup.default_schedule",
+                  "true",
+                  "Whether a cluster that has a store, and has never had a schedule, gets one with a tested backup each night")
+              .reloadable(),
+          Setting.text(
+                  "backup.required",
+                  "true",
+                  "Whether the cluster makes its first backup without waiting for the schedule, and health reports a missing one. `quorate dev` turns it off")
               .reloadable(),
           Setting.number("backup.owner_restores", 3, 0, 1_000)
               .means("Restored tenants that a tenant's owners can have at a time")
@@ -324,10 +335,12 @@ public final class NodeConfigFile {
         optionalPath(settings, "backup.directory"),
         settings.text("backup.s3.bucket").map(name -> bucket(name, settings)),
         backupKeys(settings, masterKeys),
-        settings.flag("backup.read_only") ? 0 : settings.number("backup.archive_interval_ms"),
+        settings.number("backup.archive_interval_ms"),
         settings.integer("backup.owner_restores"),
         settings.number("backup.bytes_per_second"),
-        settings.flag("backup.read_only"));
+        settings.flag("backup.read_only"),
+        settings.flag("backup.default_schedule"),
+        settings.flag("backup.required"));
   }
 
   private static BackupConfig.S3Bucket bucket(String name, Settings settings) {

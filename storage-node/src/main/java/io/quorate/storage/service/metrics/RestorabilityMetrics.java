@@ -61,6 +61,9 @@ public final class RestorabilityMetrics {
                 "quorate_backup_test_age_seconds",
                 "Time since the last test of a backup; NaN if there was none",
                 times -> age(times.lastTest() == null ? null : times.lastTest().testedAt())));
+    Gauge.builder("quorate_backup_missing", () -> surveyor.missingBackup().isPresent() ? 1 : 0)
+        .description("1 if the cluster needs a backup, and has none; 0 unless the node leads meta")
+        .register(registry);
     count(
         registry,
         "quorate_backup_damaged",

@@ -123,6 +123,16 @@ class NodeConfigFileTest {
     assertThat(shared("{s3: {bucket: b, prefix: p/}}")).containsEntry("backup store", "s3://b/p");
   }
 
+  @Test
+  void aStoreTurnsTheArchiveOnUnlessItIsTurnedOff() throws IOException {
+    String interval = "backup.archive_interval_ms";
+
+    assertThat(shared("{directory: b}")).containsEntry(interval, "60000");
+    assertThat(shared("{directory: b, archive_interval_ms: 0}")).containsEntry(interval, "0");
+    assertThat(shared("{directory: b, read_only: true}")).containsEntry(interval, "0");
+    assertThat(shared("{owner_restores: 1}")).containsEntry(interval, "0");
+  }
+
   private Map<String, String> shared(String backup) throws IOException {
     return SharedSettings.of(read(GOOD + "backup: " + backup, Map.of()));
   }

@@ -26,7 +26,6 @@ final class GroupsGuideIT {
       assertThat(reader.command("quorate cluster members g1")).doesNotContain("n4");
       assertThat(cluster.admin().get("/admin/v1/restores").findValuesAsText("state"))
           .containsExactly("ok", "ok");
-      assertThat(reader.command("cat data/n4/*.yaml")).contains("archive_interval_ms");
     }
   }
 }

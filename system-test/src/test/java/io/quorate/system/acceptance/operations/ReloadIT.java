@@ -40,7 +40,9 @@ final class ReloadIT {
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
-    cluster = DevCluster.start("reload", new DevCluster.Options(1, Map.of()).forBusyMachine());
+    cluster =
+        DevCluster.start(
+            "reload", new DevCluster.Options(1, Map.of()).forBusyMachine().withDefaultArchive());
     second = cluster.startGateway(Map.of("RUNTIME_DIRECTORY", runtime.toString()));
     for (String server : List.of("n1", "n2", "n3", "gateway")) {
       ORIGINALS.put(file(server), Files.readString(file(server)));
@@ -187,7 +189,7 @@ final class ReloadIT {
     assertThat(store).isDirectoryRecursivelyContaining("glob:**.qsnap");
 
     // The end of the archive must release the history that it has held.
-    addToNodes("raft.history_ms: 1s");
+    addToNodes("raft.history_ms: 1s\nbackup.archive_interval_ms: 0");
     staff("cluster", "reload").orFail();
     var _ = cluster.client("default").kv().put("archived", "last".getBytes(UTF_8));
     long revision = cluster.admin().get("/admin/v1/groups/g1").required("revision").asLong();

@@ -39,7 +39,12 @@ final class InitRecoverIT {
     machines = new LocalMachines(home, "a", "b", "c");
     Path store = Files.createDirectory(home.resolve("store"));
     // --backup-store rejects temporary directories, which a real service can't reach.
-    on("a", "quorate init --groups 1 --set backup.directory=" + store + ofA).orFail();
+    on(
+            "a",
+            "quorate init --groups 1 --set backup.archive_interval_ms=0 --set backup.directory="
+                + store
+                + ofA)
+        .orFail();
     on("a", "quorate kv put greeting hello; cp quorate-recovery.json ../b/recovery.json").orFail();
     on(
             "a",

@@ -55,7 +55,7 @@ final class MachineRemovalIT {
 
   @Test
   void aLeaderIsCutOffWithoutAFailedPutAndCanJoinAgain() throws Exception {
-    on("a", "quorate init --groups 1" + options("a"));
+    on("a", "quorate init --groups 1 --set backup.required=false" + options("a"));
     on("b", on("a", "quorate machine token --role node") + options("b"));
     on("c", on("a", "quorate machine token") + options("c"));
     on("a", WRITER);

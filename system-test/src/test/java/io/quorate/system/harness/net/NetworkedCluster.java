@@ -5,6 +5,7 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.ClusterHealth;
 import io.quorate.system.harness.Command;
+import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.OlderBuild;
 import io.quorate.system.harness.ServerProcess;
@@ -236,6 +237,11 @@ public final class NetworkedCluster implements AutoCloseable {
     if (role.equals("node") && !extra.containsKey(LIB)) {
       // No crash may damage a log or a snapshot, and a repair would hide one that does.
       environment.put("QUORATE_REPAIR_MAX_PER_DAY", "0");
+    }
+    if (role.equals("node")) {
+      environment.putAll(DevCluster.WITHOUT_BACKUPS);
+      // The files of an upgrade's nodes have no section "backup".
+      environment.put("QUORATE_BACKUP_REQUIRED", "false");
     }
     extra.forEach((name, value) -> environment.put(name, value.replace("{id}", id)));
     Path home = data.resolve(id);

@@ -71,13 +71,26 @@ public final class BackupSchedules {
     if (tenant.getShards() == 0) {
       requireTestable(request, catalog);
     }
-    replaced(
-            tenant.hasBackupSchedule() ? Optional.of(tenant.getBackupSchedule()) : Optional.empty(),
-            change,
-            catalog)
-        .ifPresentOrElse(tenant::setBackupSchedule, tenant::clearBackupSchedule);
-    catalog.put(tenant.build());
+    if (request.getIsDefault() && hasHadSchedule(tenant.build(), catalog)) {
+      catalog.detail("skipped", "the cluster has had a schedule");
+    } else {
+      replaced(
+              tenant.hasBackupSchedule()
+                  ? Optional.of(tenant.getBackupSchedule())
+                  : Optional.empty(),
+              change,
+              catalog)
+          .ifPresentOrElse(tenant::setBackupSchedule, tenant::clearBackupSchedule);
+    }
+    catalog.put(tenant.setBackupScheduleDecided(tenant.getShards() == 0).build());
     return tenant.build();
+  }
+
+  /** A schedule that was deleted under release 0.8.0 or earlier has left only its backups. */
+  private static boolean hasHadSchedule(TenantRecord system, CatalogTransaction catalog) {
+    return system.getBackupScheduleDecided()
+        || system.hasBackupSchedule()
+        || !catalog.names(CatalogKeys.scheduledBackups(system.getTenantId()), 1).isEmpty();
   }
 
   /** Earlier versions can only test the backups of tenants. */

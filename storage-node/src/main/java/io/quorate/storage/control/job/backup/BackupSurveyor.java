@@ -6,6 +6,7 @@ import io.quorate.client.admin.RestorableTimes;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.model.access.Principal;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.storage.background.backup.archive.Archiver;
@@ -17,6 +18,7 @@ import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.job.backup.SurveyCache.Result;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.platform.clock.MonotonicClock;
+import io.quorate.storage.platform.config.BackupConfig;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +29,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +49,8 @@ public final class BackupSurveyor {
   private static final int PAUSE_FACTOR = 20;
 
   private final BackupStore store;
+  private final Supplier<BackupConfig> config;
+  private final BackupStoreMonitor monitor;
   private final SurveyCache cache;
   private final Archiver archiver;
   private final CatalogFeed feed;
@@ -58,11 +64,15 @@ public final class BackupSurveyor {
   /** When this node began to lead {@code meta} with a store; null while it does not. */
   private volatile @Nullable Long ledSinceMs;
 
+  /** The cluster's last backup when the last periodic survey began. */
+  private volatile long surveyedBackupAtMs;
+
   // Confined to the thread that calls tick.
   private List<Object> lastInputs = List.of();
 
   public BackupSurveyor(
       BackupStore store,
+      Supplier<BackupConfig> config,
       StoreSurvey survey,
       BackupStoreMonitor monitor,
       Archiver archiver,
@@ -71,6 +81,8 @@ public final class BackupSurveyor {
       NodeStates states,
       LongSupplier nowMs) {
     this.store = store;
+    this.config = config;
+    this.monitor = monitor;
     this.archiver = archiver;
     this.feed = feed;
     this.groups = groups;
@@ -109,7 +121,8 @@ public final class BackupSurveyor {
     }
     List<Long> backupJobs =
         view.getJobsList().stream().filter(JobRecord::hasBackup).map(JobRecord::getJobId).toList();
-    List<Object> inputs = List.of(backupJobs, store.keyIds(), store.generation());
+    long backupAtMs = DefaultBackups.system(view).getLastBackupAtMs();
+    List<Object> inputs = List.of(backupJobs, backupAtMs, store.keyIds(), store.generation());
     if (!inputs.equals(lastInputs)) {
       cache.markOutdated();
       lastInputs = inputs;
@@ -117,6 +130,7 @@ public final class BackupSurveyor {
     if (isDue(monotonicMs) && isRunning.compareAndSet(false, true)) {
       periodic.execute(() -> {
         cache.surveyForHealth();
+        surveyedBackupAtMs = backupAtMs;
         isRunning.set(false);
       });
     }
@@ -174,7 +188,27 @@ public final class BackupSurveyor {
   }
 
   public List<Finding> findings() {
-    return result().map(Result::findings).orElse(List.of());
+    return Stream.concat(
+            missingBackup().stream(), result().stream().flatMap(last -> last.findings().stream()))
+        .toList();
+  }
+
+  /** Present if this node leads {@code meta}, and the cluster lacks a backup that it needs. */
+  public Optional<Finding> missingBackup() {
+    return feed.current()
+        .filter(_ -> groups.led(CatalogKeys.GROUP).isPresent())
+        .flatMap(view ->
+            new DefaultBackups(config.get(), view)
+                .finding(hasLostBackups(view), monitor.failure().isPresent()));
+  }
+
+  /** A survey from before the last backup proves nothing. */
+  private boolean hasLostBackups(CatalogView view) {
+    return surveyedBackupAtMs == DefaultBackups.system(view).getLastBackupAtMs()
+        && result().filter(Result::hasSucceeded).map(Result::status).stream()
+            .flatMap(status -> status.tenants().stream())
+            .anyMatch(times ->
+                times.tenantId() == Principal.SYSTEM_TENANT_ID && times.backupId() == null);
   }
 
   private Optional<Result> result() {

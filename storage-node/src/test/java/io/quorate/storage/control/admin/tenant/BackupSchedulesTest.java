@@ -11,6 +11,8 @@ import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
+import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.DefinitionTags;
 import io.quorate.model.catalog.FormatLevel;
@@ -36,6 +38,9 @@ final class BackupSchedulesTest {
   private static final BackupSchedule LATER =
       DAILY.toBuilder().setCron("0 4 * * *").clearKeepWeeks().build();
 
+  private static final ScheduleBackupsRequest DEFAULT =
+      ScheduleBackupsRequest.newBuilder().setSchedule(DAILY).setIsDefault(true).build();
+
   private final Administration rules = new Administration(600_000, MasterKeySource.NONE, 1);
   private final MapCatalog catalog = new MapCatalog();
   private String tag;
@@ -52,6 +57,44 @@ final class BackupSchedulesTest {
     var tenant = CreateTenantRequest.newBuilder().setName("acme");
     var _ = catalog.change(rules, CatalogChange.newBuilder().setCreateTenant(tenant).build());
     tag = DefinitionTags.of(set(put(DAILY).setIfAbsent(true)));
+  }
+
+  @Test
+  void theDefaultScheduleComesOnceAndStaysDeleted() {
+    addSystem(TenantRecord.newBuilder());
+    assertThat(scheduleCluster(DEFAULT).hasBackupSchedule()).isTrue();
+
+    var _ = scheduleCluster(ScheduleBackupsRequest.getDefaultInstance());
+
+    assertThat(scheduleCluster(DEFAULT).hasBackupSchedule()).isFalse();
+  }
+
+  @Test
+  void anUpgradedClusterKeepsItsOwnSchedule() {
+    addSystem(TenantRecord.newBuilder().setBackupSchedule(LATER));
+
+    assertThat(scheduleCluster(DEFAULT).getBackupSchedule()).isEqualTo(LATER);
+  }
+
+  @Test
+  void aScheduleThatWasDeletedBeforeTheUpgradeStaysDeleted() {
+    addSystem(TenantRecord.newBuilder());
+    catalog.put(CatalogKeys.scheduledBackups(99) + "old", ScheduledBackup.getDefaultInstance());
+
+    TenantRecord system = scheduleCluster(DEFAULT);
+
+    assertThat(system.hasBackupSchedule()).isFalse();
+    assertThat(system.getBackupScheduleDecided()).isTrue();
+  }
+
+  private void addSystem(TenantRecord.Builder system) {
+    catalog.put(CatalogKeys.tenant("system"), system.setName("system").setTenantId(99).build());
+  }
+
+  private TenantRecord scheduleCluster(ScheduleBackupsRequest request) {
+    var change =
+        CatalogChange.newBuilder().setScheduleBackups(request.toBuilder().setTenant("system"));
+    return catalog.change(rules, change.build()).getTenant();
   }
 
   @Test

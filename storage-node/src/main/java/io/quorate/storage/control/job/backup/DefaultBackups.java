@@ -1,0 +1,128 @@
+package io.quorate.storage.control.job.backup;
+
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.internal.v1.ScheduleBackupsRequest;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.model.access.Principal;
+import io.quorate.model.backup.Takeovers;
+import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
+import io.quorate.storage.control.job.JobContext;
+import io.quorate.storage.platform.config.BackupConfig;
+import io.quorate.storage.platform.finding.Findings;
+import java.util.Optional;
+
+/**
+ * The backups that a cluster makes without an operator, and the finding that it has none. A store
+ * gives the cluster a schedule once, so a deleted one stays deleted. The first backup waits for the
+ * first write: an empty cluster may be about to restore another one, and its own backup would block
+ * that restore, and be the newest in the store. Pure.
+ */
+public record DefaultBackups(BackupConfig config, CatalogView view) {
+  private static final BackupSchedule NIGHTLY =
+      BackupSchedule.newBuilder()
+          .setCron("0 3 * * *")
+          .setTimeZone("UTC")
+          .setKeep(7)
+          .setTrial(true)
+          .build();
+
+  /** The default schedule or the first backup, if it is due. */
+  public Optional<CatalogChange.Builder> next(JobContext context) {
+    if (!config.hasStore()
+        || config.isReadOnly()
+        || !FormatLevel.FLEET.isActiveIn(view)
+        || !view.getCluster().getBackupStore().hasKeys()) {
+      return Optional.empty();
+    }
+    if (awaitsSchedule()) {
+      return Optional.of(
+          CatalogChange.newBuilder()
+              .setScheduleBackups(
+                  ScheduleBackupsRequest.newBuilder()
+                      .setTenant(Principal.SYSTEM_TENANT)
+                      .setSchedule(NIGHTLY)
+                      .setIsDefault(true)));
+    }
+    if (config.isRequired()
+        && awaitsFirstRun()
+        && hasData(context.observed())
+        && view.getJobsCount() == 0
+        && view.getGroupsList().stream()
+            .allMatch(group -> context.states().isLed(group.getGroupId(), context.monotonicMs()))) {
+      return Optional.of(
+          CatalogChange.newBuilder()
+              .setCreateBackup(
+                  CreateBackupRequest.newBuilder()
+                      .setTenant(Principal.SYSTEM_TENANT)
+                      .setScheduled(true)));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Reports a cluster that could not be rebuilt, unless its backup is about to be made.
+   *
+   * @param isLost whether the store is known to have no usable backup of the cluster
+   */
+  Optional<Finding> finding(boolean isLost, boolean isStoreFailing) {
+    if (!config.isRequired() || config.isReadOnly() || Takeovers.active(view).isPresent()) {
+      return Optional.empty();
+    }
+    boolean hasBackup = system(view).getLastBackupAtMs() > 0 && !isLost;
+    if (config.hasStore() && (hasBackup || (!isStoreFailing && isComing()))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Findings.warning(
+            "backup_missing",
+            "The cluster has no %s, so it can't be rebuilt if its disks are lost."
+                .formatted(config.hasStore() ? "usable backup" : "backup store"),
+            config.hasStore()
+                ? "Make a backup: quorate backup create --cluster"
+                : "Set backup.s3.bucket or backup.directory on all nodes. If the data is disposable, set backup.required to false."));
+  }
+
+  private boolean isComing() {
+    return view.getJobsList().stream().anyMatch(DefaultBackups::copiesCluster)
+        || awaitsSchedule()
+        || (awaitsFirstRun() && view.getJobsCount() == 0);
+  }
+
+  private static boolean copiesCluster(JobRecord job) {
+    return job.getBackup().getTenant().getTenantId() == Principal.SYSTEM_TENANT_ID
+        && job.getBackup().getGroup().isEmpty();
+  }
+
+  private boolean awaitsSchedule() {
+    return config.hasDefaultSchedule() && !system(view).getBackupScheduleDecided();
+  }
+
+  private boolean awaitsFirstRun() {
+    TenantRecord system = system(view);
+    return system.hasBackupSchedule()
+        && system.getBackupSchedule().getLastAtMs() == 0
+        && system.getLastBackupAtMs() == 0;
+  }
+
+  /** A new cluster has the tenants {@code system} and {@code default}. */
+  private boolean hasData(ObservedCluster observed) {
+    return view.getTenantsCount() > 2
+        || observed.getGroupsMap().entrySet().stream()
+            .filter(group -> !group.getKey().equals(CatalogKeys.GROUP))
+            .anyMatch(group -> group.getValue().getKeys() > 0);
+  }
+
+  static TenantRecord system(CatalogView view) {
+    return view.getTenantsList().stream()
+        .filter(tenant -> tenant.getTenantId() == Principal.SYSTEM_TENANT_ID)
+        .findFirst()
+        .orElse(TenantRecord.getDefaultInstance());
+  }
+}
