@@ -300,7 +300,7 @@ public final class Settings {
       throw new ConfigException("the master key can't be used: " + e.getMessage(), e);
     }
     LOG.warn(
-        "no master key: the keys that sign tokens are stored in plain text; set"
+        "no master key: a gateway can't issue tokens, and a node does not start; set"
             + " cluster.master_key_file, the same at all nodes and gateways");
     return MasterKeySource.NONE;
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param directory a directory that all nodes share
  * @param bucket an alternative to the directory
- * @param keys without any, backups are not encrypted
+ * @param keys none only for a command that reads unencrypted backups
  * @param archiveMs how often changes since the last backup are archived, for point-in-time
  *     restores; 0: never
  * @param bytesPerSecond a node's rate limit for backups; 0: no limit
