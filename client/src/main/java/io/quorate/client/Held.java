@@ -4,22 +4,30 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.queue.QueueName;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A lock or a leadership. It is held until it is closed or its lease is lost; the lease is renewed
  * in the meantime. Thread-safe.
  */
 public abstract sealed class Held implements AutoCloseable permits Lock, Leadership {
+  private static final Set<ErrorCode> LOSSES =
+      Set.of(ErrorCode.LEASE_NOT_FOUND, ErrorCode.LOCK_NOT_HELD, ErrorCode.NOT_A_CANDIDATE);
+
   final QueueCalls calls;
   final QueueName queue;
   private final Lease lease;
+  private final boolean ownsLease;
   private final long fencingToken;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  Held(QueueCalls calls, QueueName queue, Lease lease, long fencingToken) {
+  Held(QueueCalls calls, QueueName queue, Lease lease, boolean ownsLease, long fencingToken) {
     this.calls = calls;
     this.queue = queue;
     this.lease = lease;
+    this.ownsLease = ownsLease;
     this.fencingToken = fencingToken;
   }
 
@@ -64,11 +72,27 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
    * Releases the lock or leadership, and revokes its lease unless the caller supplied that. Only
    * the first call reports a loss.
    *
-   * @throws QuorateException with {@link ErrorCode#LEASE_NOT_FOUND} or {@link
-   *     ErrorCode#LOCK_NOT_HELD} if it was lost, so that the guarded block does not succeed; with
-   *     another code if the server did not confirm the release, which then happens when the lease
-   *     expires
+   * @throws QuorateException with {@link ErrorCode#LEASE_NOT_FOUND}, {@link
+   *     ErrorCode#LOCK_NOT_HELD} or {@link ErrorCode#NOT_A_CANDIDATE} if it was lost, so that the
+   *     guarded block does not succeed; with another code if the server did not confirm the
+   *     release, which then happens when the lease expires
    */
   @Override
-  public abstract void close();
+  public void close() {
+    boolean isFirst = !isClosed.getAndSet(true);
+    // A revocation alone would not show that another client has deleted the key.
+    try (Lease _ = ownsLease ? lease : null) {
+      lease.requireAlive();
+      calls.leave(queue, lease);
+    } catch (QuorateException e) {
+      if (isFirst || !isLoss(e)) {
+        throw e;
+      }
+    }
+  }
+
+  /** Whether a failure of {@link #close} means that the lock or leadership was lost. */
+  public static boolean isLoss(QuorateException failure) {
+    return LOSSES.contains(failure.code());
+  }
 }

@@ -8,7 +8,7 @@ import io.quorate.proto.queue.QueueName;
 public final class Leadership extends Held {
 
   Leadership(QueueCalls calls, QueueName queue, Lease lease, long fencingToken) {
-    super(calls, queue, lease, fencingToken);
+    super(calls, queue, lease, true, fencingToken);
   }
 
   /**
@@ -18,11 +18,5 @@ public final class Leadership extends Held {
    */
   public void proclaim(byte[] value) {
     var _ = calls.put(calls.path(queue) + "?lease=" + lease().id(), value);
-  }
-
-  /** Resigns. */
-  @Override
-  public void close() {
-    lease().close();
   }
 }

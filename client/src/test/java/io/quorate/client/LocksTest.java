@@ -49,7 +49,7 @@ class LocksTest {
 
   @Test
   void aLockIsHeldUnderALeaseOfItsShardUntilItIsClosed() {
-    server.then(201, GRANTED).then(200, TAKEN).then(204, "");
+    server.then(201, GRANTED).then(200, TAKEN).then(204, "").then(204, "");
     try (Lock lock = client().locks().tryLock("deploy", TTL).orElseThrow()) {
       assertThat(lock.fencingToken()).isEqualTo(41);
       assertThat(lock.name()).isEqualTo("deploy");
@@ -61,6 +61,7 @@ class LocksTest {
         .containsExactly(
             "POST /v1/leases",
             "POST /v1/locks/deploy?lease=7312&wait=0ms",
+            "DELETE /v1/locks/deploy?lease=7312",
             "DELETE /v1/leases/7312");
     assertThat(server.requests().get(0).body()).contains("\"scope\":\"locks/{deploy}/\"");
   }
@@ -133,19 +134,24 @@ class LocksTest {
     Held lock = client().locks().lock("deploy", TTL);
     Held term = client().elections().campaign("s", new byte[0], TTL);
     for (Held held : List.of(lock, term)) {
-      server.thenProblem(404, "lease_not_found").thenProblem(404, "lease_not_found");
-      assertThat(RetryTest.failure(held::close).code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+      ErrorCode loss = held instanceof Lock ? ErrorCode.LOCK_NOT_HELD : ErrorCode.NOT_A_CANDIDATE;
+      server.thenProblem(404, loss.code()).then(204, "");
+      assertThat(RetryTest.failure(held::close).code()).isEqualTo(loss);
+      assertThat(asked()).endsWith("DELETE /v1/leases/7312");
+      server.thenProblem(404, loss.code()).thenProblem(404, "lease_not_found");
       held.close();
     }
   }
 
   @Test
   void aReleaseThatHasFailedCanBeRepeated() {
-    server.then(201, GRANTED).then(200, TAKEN).thenProblem(503, "unavailable").then(204, "");
+    server.then(201, GRANTED).then(200, TAKEN);
+    server.thenProblem(503, "unavailable").thenProblem(503, "unavailable");
     Lock lock = client().locks().lock("deploy", TTL);
     assertThat(RetryTest.failure(lock::close).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    server.then(204, "").then(204, "");
     lock.close();
-    assertThat(asked()).endsWith("DELETE /v1/leases/7312", "DELETE /v1/leases/7312");
+    assertThat(asked()).filteredOn("DELETE /v1/leases/7312"::equals).hasSize(2);
   }
 
   @Test
@@ -210,6 +216,7 @@ class LocksTest {
             "{\"name\":\"s\",\"leader\":{\"key\":\"k\",\"lease\":\"7312\",\"fencing_token\":41,"
                 + "\"value\":{\"base64\":\"/w==\"},\"mod_revision\":44},\"candidates\":1}")
         .then(204, "")
+        .then(204, "")
         .then(200, "{\"name\":\"s\",\"candidates\":0}");
     Elections elections = client().elections();
     try (Leadership term = elections.campaign("s", "me".getBytes(UTF_8), TTL)) {
@@ -220,11 +227,12 @@ class LocksTest {
       assertThat(leader.modRevision()).isEqualTo(44);
     }
     assertThat(elections.leader("s")).isEmpty();
-    assertThat(asked().subList(1, 6))
+    assertThat(asked().subList(1, 7))
         .containsExactly(
             "POST /v1/elections/s?lease=7312&wait=20000ms&keep=true",
             "PUT /v1/elections/s?lease=7312",
             "GET /v1/elections/s",
+            "DELETE /v1/elections/s?lease=7312",
             "DELETE /v1/leases/7312",
             "GET /v1/elections/s");
     assertThat(server.requests().get(1).body()).isEqualTo("me");

@@ -248,7 +248,7 @@ public final class StagedInstance {
     try {
       resign();
     } catch (QuorateException | CliException e) {
-      warn("this instance stays listed until its lease expires: " + e.getMessage());
+      warn("this instance may stay listed until its lease expires: " + e.getMessage());
     }
   }
 

@@ -9,7 +9,6 @@ import io.quorate.cli.process.ProgramOptions;
 import io.quorate.cli.process.SupervisedProgram;
 import io.quorate.client.Held;
 import io.quorate.client.Lease;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +68,7 @@ record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
       int exitCode = await(new SupervisedProgram(command, variables, options));
       isReleased = true;
       if (!release() && exitCode == ExitCode.OK) {
-        throw lost("its lease ended before the release");
+        throw lost("it had ended before the release");
       }
       return exitCode;
     } catch (ExecutionException e) {
@@ -122,7 +121,7 @@ record GuardedCommand(Shell shell, Held held, ProgramOptions options) {
     try {
       held.close();
     } catch (QuorateException e) {
-      if (e.code() == ErrorCode.LEASE_NOT_FOUND) {
+      if (Held.isLoss(e)) {
         return false;
       }
       shell.say("can't release the lock or leadership; it expires with its lease: " + e.detail());
