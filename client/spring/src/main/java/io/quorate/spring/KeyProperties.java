@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 final class KeyProperties {
   private static final Pattern BRACKETS_OR_SLASH = Pattern.compile("(\\[[^]]*])|/");
   private static final Pattern BRACKETS_OR_INDEX = Pattern.compile("/?(\\[[^]]*])|/(\\d+)(?=/|$)");
+  private static final Pattern ONE_LINE = Pattern.compile("\\A(.*)\\r?\\n\\z");
   private static final Set<String> EMPTY_VALUES = Set.of("[]", "~", "null", "Null", "NULL");
   private static final String EMPTY_MAP = "{}";
 
@@ -22,7 +23,9 @@ final class KeyProperties {
           BRACKETS_OR_INDEX
               .matcher(name)
               .replaceAll(match -> match.group(1) != null ? "$1" : "[$2]");
-      properties.put(withDots(indexed), EMPTY_VALUES.contains(value) ? "" : value);
+      // An editor ends a file of one line, such as a password, with a line break.
+      String text = ONE_LINE.matcher(value).replaceFirst("$1");
+      properties.put(withDots(indexed), EMPTY_VALUES.contains(value) ? "" : text);
     }
   }
 

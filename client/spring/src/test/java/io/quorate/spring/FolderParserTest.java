@@ -75,9 +75,12 @@ final class FolderParserTest {
   }
 
   @Test
-  void aValueKeepsItsText() {
-    assertThat(parse(ConfigFormat.YAML_KEYS, Map.of("db/", "", "db/user", "$1\n", "mode", "010")))
-        .isEqualTo(Map.of("db.user", "$1\n", "mode", "010"));
+  void onlyASingleLineLosesItsLineBreak() {
+    assertThat(
+            parse(
+                ConfigFormat.YAML_KEYS,
+                Map.of("db/", "", "db/user", "$1\n", "pem", "a\nb\n", "mode", "010")))
+        .isEqualTo(Map.of("db.user", "$1", "pem", "a\nb\n", "mode", "010"));
   }
 
   @Test
