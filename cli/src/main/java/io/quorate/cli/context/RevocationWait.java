@@ -4,6 +4,7 @@ import io.quorate.client.admin.RevocationRequests.ListUnconfirmedServers;
 import io.quorate.client.admin.RevocationRequests.UnconfirmedServers;
 import io.quorate.proto.error.QuorateException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -17,6 +18,7 @@ record RevocationWait(
     Function<ListUnconfirmedServers, UnconfirmedServers> gateway,
     Consumer<String> say,
     LongSupplier nanoTime) {
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   void run() {
     try {
@@ -41,7 +43,12 @@ record RevocationWait(
     long endNanos = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(first.remainingMs());
     UnconfirmedServers latest = first;
     while (!latest.servers().isEmpty() && nanoTime.getAsLong() - endNanos < 0) {
-      latest = gateway.apply(new ListUnconfirmedServers(first.revision()));
+      try {
+        latest = gateway.apply(new ListUnconfirmedServers(first.revision()));
+      } catch (QuorateException e) {
+        // The leases run out whether or not this gateway can be reached.
+        LockSupport.parkNanos(Math.min(PAUSE_NANOS, endNanos - nanoTime.getAsLong()));
+      }
     }
     say.accept("Each server has the change, or has stopped serving.");
   }

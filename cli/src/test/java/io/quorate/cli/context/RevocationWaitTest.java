@@ -44,6 +44,22 @@ final class RevocationWaitTest {
     assertThat(said).singleElement().asString().contains("warning", "unknown");
   }
 
+  @Test
+  void aKnownLeaseIsAwaitedEvenIfTheGatewayFails() {
+    new RevocationWait(
+            request -> {
+              if (request.revision() == null) {
+                return new UnconfirmedServers(7, List.of("node n4"), 60_000);
+              }
+              seconds += 30;
+              throw ErrorCode.UNAVAILABLE.error("stopped");
+            },
+            said::add,
+            () -> TimeUnit.SECONDS.toNanos(seconds))
+        .run();
+    assertThat(seconds).isEqualTo(60);
+  }
+
   private void waitForANodeThatConfirmsAt(long confirmedAt) {
     new RevocationWait(
             _ -> {

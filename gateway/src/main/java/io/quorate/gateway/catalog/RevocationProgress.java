@@ -111,14 +111,14 @@ public final class RevocationProgress {
   /** Merges the nodes' reports. A node of which nothing is known may have a whole lease. */
   static List<CatalogLease> unconfirmed(
       long revision, List<String> nodeIds, CatalogLease own, Collection<NodeStatus> replies) {
-    Map<String, CatalogLease> leases = new TreeMap<>(Map.of(name(own), own));
+    Map<String, CatalogLease> leases = new TreeMap<>(Map.of(key(own), own));
     replies.stream()
         .flatMap(reply -> reply.getCatalogLeasesList().stream())
-        .forEach(lease -> leases.merge(name(lease), lease, RevocationProgress::newest));
+        .forEach(lease -> leases.merge(key(lease), lease, RevocationProgress::newest));
     for (String nodeId : nodeIds) {
       CatalogLease whole =
           CatalogLease.newBuilder().setServer(nodeId).setRemainingMs(own.getRemainingMs()).build();
-      leases.putIfAbsent(name(whole), whole);
+      leases.putIfAbsent(key(whole), whole);
     }
     return leases.values().stream()
         .filter(lease -> lease.getRevision() < revision && lease.getRemainingMs() > 0)
@@ -130,6 +130,10 @@ public final class RevocationProgress {
         .setRevision(Math.max(one.getRevision(), other.getRevision()))
         .setRemainingMs(Math.max(one.getRemainingMs(), other.getRemainingMs()))
         .build();
+  }
+
+  private static String key(CatalogLease lease) {
+    return name(lease) + " " + lease.getGatewayId();
   }
 
   private static String name(CatalogLease lease) {

@@ -140,7 +140,11 @@ final class GatewayVerticle extends VerticleBase {
     parts
         .client()
         .revocations()
-        .servedBy(() -> catalog.lease().setServer(shared.settings().name()));
+        .servedBy(() ->
+            catalog
+                .lease()
+                .setServer(shared.settings().name())
+                .setGatewayId(shared.settings().gatewayId()));
     Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
     AlignedTimer.setPeriodic(vertx, AUDIT_DELETIONS_MS, _ -> deletions.flush());

@@ -45,12 +45,17 @@ public final class ReportedLeases {
   }
 
   public synchronized void gatewayReported(ShareRequest report) {
-    String name = report.getGatewayName();
+    String id = report.getGatewayId();
     GatewayLoad load = report.getLoad();
-    gateways.remove(name);
+    gateways.remove(id);
     if (load.hasLease() && load.getPhase() != GatewayLoad.Phase.STOPPED) {
-      CatalogLease lease = load.getLease().toBuilder().setServer(name).setIsGateway(true).build();
-      gateways.put(name, new Report(lease, monotonicMs.getAsLong()));
+      CatalogLease lease =
+          load.getLease().toBuilder()
+              .setServer(report.getGatewayName())
+              .setGatewayId(id)
+              .setIsGateway(true)
+              .build();
+      gateways.put(id, new Report(lease, monotonicMs.getAsLong()));
     }
     if (gateways.size() > MAX_GATEWAYS) {
       gateways.pollFirstEntry();

@@ -49,6 +49,14 @@ final class ReportedLeasesTest {
     assertThat(remaining(0)).isEmpty();
   }
 
+  @Test
+  void aGatewayDoesNotHideAnotherOfTheSameName() {
+    report("cut off", Phase.SERVING);
+    nowMs = 25_000;
+    report("connected", Phase.SERVING);
+    assertThat(remaining(0)).containsExactly("gw 40000", "gw 60000");
+  }
+
   private void report(String nodeId, long term) {
     leases.nodeReported(
         term,
@@ -57,7 +65,12 @@ final class ReportedLeasesTest {
   }
 
   private void report(Phase phase) {
-    ShareRequest.Builder report = ShareRequest.newBuilder().setGatewayName("gw");
+    report("id", phase);
+  }
+
+  private void report(String gatewayId, Phase phase) {
+    ShareRequest.Builder report =
+        ShareRequest.newBuilder().setGatewayId(gatewayId).setGatewayName("gw");
     report.getLoadBuilder().setPhase(phase).getLeaseBuilder().setRemainingMs(60_000);
     leases.gatewayReported(report.build());
   }
