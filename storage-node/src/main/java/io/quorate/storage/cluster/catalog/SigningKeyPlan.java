@@ -46,7 +46,11 @@ public final class SigningKeyPlan {
     boolean replacesAll =
         hasKeyBefore(catalog.view(), clonedAtMs) || areLost(catalog.view(), masterKeys);
     if (replacesAll) {
-      SigningKeyRecord key = SigningKeys.generate(Math.max(time.nowMs(), clonedAtMs), masterKeys);
+      // A session of etcd's API has a copy of its key, which only a revocation ends.
+      SigningKeyRecord key =
+          SigningKeys.generate(Math.max(time.nowMs(), clonedAtMs), masterKeys).toBuilder()
+              .setRevokesOlder(true)
+              .build();
       byte[] name = CatalogKeys.bytes(CatalogKeys.signingKey(key.getKeyId()));
       changes.add(new Mutation(name, false, key.toByteArray()));
     }

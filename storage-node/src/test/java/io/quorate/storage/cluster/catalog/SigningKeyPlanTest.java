@@ -112,6 +112,7 @@ class SigningKeyPlanTest {
 
     assertThat(changes).extracting(Mutation::delete).containsExactly(false, true, true);
     SigningKeyRecord own = SigningKeyRecord.parseFrom(changes.getFirst().value());
+    assertThat(own.getRevokesOlder()).as("which ends the sessions of etcd's API").isTrue();
     assertThat(SigningKeyPlan.plan(catalog(own), OLD, time, clonedAtMs)).isEmpty();
   }
 

@@ -56,11 +56,11 @@ public final class OriginGossip {
       origin.confirm(status.getNodeId());
     }
     List<String> others = Memberships.without(Memberships.nodeIds(view), nodeId);
-    if (others.isEmpty()
-        || origin.beganAtMs() <= view.getCluster().getCreatedAtMs()
-        || (++ticks > EAGER_TICKS
-            && ticks % LATER_EVERY_TICKS != 0
-            && !SigningKeyPlan.hasKeyBefore(view, origin.clonedAtMs()))) {
+    boolean isDue =
+        origin.beganAtMs() > view.getCluster().getCreatedAtMs()
+            && (++ticks <= EAGER_TICKS || ticks % LATER_EVERY_TICKS == 0);
+    // With older keys, the node does not serve until the origin is settled.
+    if (others.isEmpty() || !(isDue || SigningKeyPlan.hasKeyBefore(view, origin.clonedAtMs()))) {
       return;
     }
     turn = (turn + 1) % others.size();
