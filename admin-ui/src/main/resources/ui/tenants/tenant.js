@@ -144,7 +144,7 @@ class TenantPage extends Page {
     this.open({
       ...plainAction(
         `Accept the loss of ${tenant.name}`,
-        `Shards ${tenant.lost_shards} serve again, without their lost keys, and schedules may then delete the backups that have them. To bring the keys back instead, restore the tenant in place.`,
+        `Shards ${tenant.lost_shards} serve again, without their lost keys, and schedules may then delete the backups that have them. To bring the keys back, first restore a backup into a new tenant.`,
         'POST',
         this.path(':accept-loss'),
         `tenant accept-loss ${tenant.name}`,

@@ -142,8 +142,8 @@ public final class TenantCommand extends CommandGroup {
       name = "accept-loss",
       header = "Let a damaged tenant's lost shards serve without their keys.",
       description = {
-        "A shard whose keys a recovery has lost does not serve. To bring the keys back instead,",
-        "restore the tenant in place from a backup."
+        "A shard whose keys a recovery has lost does not serve. To bring the keys back,",
+        "first restore a backup into a new tenant, and copy them from there afterwards."
       },
       footer = "  quorate tenant accept-loss acme")
   void acceptLoss(

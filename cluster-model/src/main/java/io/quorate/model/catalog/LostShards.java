@@ -96,9 +96,14 @@ public final class LostShards {
     return shards;
   }
 
+  /** Whether the tenant has both lost and intact shards. */
+  public static boolean areSome(TenantRecord tenant) {
+    return isDamaged(tenant) && of(tenant).cardinality() < tenant.getShards();
+  }
+
   /** Says how the shards of a damaged tenant can serve again. */
   public static String remedy(String tenant) {
-    return "Restore the tenant in place from a backup that is older than the recovery, or let the shards serve without their keys: quorate tenant accept-loss "
+    return "Restore a backup that is older than the recovery: in place if all shards are lost, and otherwise into a new tenant. Then let any lost shards serve, and copy their keys back: quorate tenant accept-loss "
         + tenant;
   }
 

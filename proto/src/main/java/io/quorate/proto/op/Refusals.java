@@ -35,7 +35,7 @@ public final class Refusals {
           code.title()
               + "; delete keys, or ask an operator to raise the tenant's quota, which `quorate quota show TENANT` prints with the usage";
       case SHARD_LOST ->
-          "a recovery has lost the keys of this shard; restore the tenant in place from a backup, or ask an operator to accept the loss";
+          "a recovery has lost the keys of this shard; ask an operator to restore them from a backup, or to accept the loss";
       case CLUSTER_REPLACED ->
           "a rebuilt cluster has replaced this one; connect to the new cluster";
       case KEY_LOCKED ->

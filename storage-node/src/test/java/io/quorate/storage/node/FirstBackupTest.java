@@ -31,12 +31,8 @@ final class FirstBackupTest {
             .archiving()) {
       ClusterOperator operator = new ClusterOperator(cluster);
       cluster.startAndAwaitReady();
-      TestCluster.eventually(
-          30_000,
-          "schedule",
-          () -> assertThat(system(operator).getBackupSchedule().getTrial()).isTrue());
       assertThat(cluster.replica("n1", "g1").getKeys()).as("of an empty group").isZero();
-      assertThat(system(operator).getBackupSchedule().getLastAtMs()).isZero();
+      assertThat(system(operator).hasBackupSchedule()).isFalse();
       assertThat(findings(cluster)).doesNotContain("backup_missing");
 
       operator.put("first");
@@ -47,6 +43,7 @@ final class FirstBackupTest {
             assertThat(system(operator).getLastBackupAtMs()).isPositive();
             return assertThat(operator.catalog().getJobsList()).hasSize(0);
           });
+      assertThat(system(operator).getBackupSchedule().getTrial()).isTrue();
       assertThat(system(operator).getBackupSchedule().getFailed()).isFalse();
       assertThat(findings(cluster)).doesNotContain("backup_missing");
 

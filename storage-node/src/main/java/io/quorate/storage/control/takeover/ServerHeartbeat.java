@@ -106,7 +106,7 @@ final class ServerHeartbeat {
     return Optional.ofNullable(failure)
         .map(reason ->
             Findings.warning(
-                "backup_heartbeat_failed",
+                "backup_liveness_failed",
                 "This node can't write the list of servers, or a reply to a rebuild, to the backup store: %s."
                     .formatted(reason),
                 "Let the nodes create files in the store's directory %s. Until then, a rebuild can't tell that this cluster runs."

@@ -46,10 +46,16 @@ public record BackupService(BackupStore store, CatalogFeed feed) implements Serv
   }
 
   private BackupList listBackups(BackupRequest request) throws IOException {
-    if (!request.getBackupId().isEmpty()) {
-      return message(List.of(checkedStore().read(request.getBackupId())));
+    if (request.getBackupId().isEmpty()) {
+      return message(checkedStore().newest(request.getTenant(), LISTED_BACKUPS));
     }
-    return message(checkedStore().newest(request.getTenant(), LISTED_BACKUPS));
+    try {
+      return message(List.of(checkedStore().read(request.getBackupId())));
+    } catch (QuorateException e) {
+      // A verification or a test ends here if the manifest is damaged.
+      store.ledger().noteFailure(request.getBackupId(), e);
+      throw e;
+    }
   }
 
   private BackupList deleteBackup(BackupRequest request) throws IOException {

@@ -151,7 +151,7 @@ final class NodeTakeoversTest {
 
     await(() -> !nodes.getFirst().findings().isEmpty());
     assertThat(nodes.getFirst().findings().getFirst().getCode())
-        .isEqualTo("backup_heartbeat_failed");
+        .isEqualTo("backup_liveness_failed");
     rejectsWrites = false;
     await(() -> nodes.getFirst().findings().isEmpty());
   }

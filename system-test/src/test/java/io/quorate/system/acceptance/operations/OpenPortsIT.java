@@ -15,9 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -40,10 +38,7 @@ final class OpenPortsIT {
       var _ = cluster.client("default").kv().put("key", new byte[1]);
       String damaged = backUp(staff);
       var _ = backUp(staff);
-      try (DirectoryStream<Path> parts =
-          Files.newDirectoryStream(cluster.data().resolve("backups/" + damaged), "*.qsnap")) {
-        Files.write(parts.iterator().next(), new byte[1]);
-      }
+      Files.write(cluster.data().resolve("backups/" + damaged + "/SHA256SUMS"), new byte[0]);
       assertThat(staff.runInProcess("backup", "verify", damaged).exitCode())
           .isEqualTo(ExitCode.CONFLICT);
 

@@ -78,7 +78,11 @@ final class MissedMoves implements AutoCloseable {
     String laterBackup = backUp();
     for (String tenant : damaged) {
       requireNamed(tenant);
-      assertThat(restore(tenant, laterBackup)).as("a restore of lost shards").isEmpty();
+      if (hasIntactShards(tenant)) {
+        assertThat(restoreStatus(tenant, backup)).as("a restore without an undo").isEqualTo(409);
+      } else {
+        assertThat(restore(tenant, laterBackup)).as("a restore of lost shards").isEmpty();
+      }
       repair(tenant, backup);
     }
     assertThat(judge.violations()).isEmpty();
@@ -233,6 +237,22 @@ final class MissedMoves implements AutoCloseable {
                 .substring("backup/".length()));
   }
 
+  private boolean hasIntactShards(String tenant) throws InterruptedException {
+    return !gateway
+        .insist("GET", "tenants/" + tenant, "")
+        .path("lost_shards")
+        .asText()
+        .equals("0-15");
+  }
+
+  private int restoreStatus(String tenant, String backup) throws IOException {
+    String body = Json.object().put("target", tenant).toString();
+    return cluster
+        .admin()
+        .send("POST", "/admin/v1/backups/" + backup + ":restore-in-place", body)
+        .status();
+  }
+
   private Optional<JsonNode> restore(String tenant, String backup) throws InterruptedException {
     String body = Json.object().put("target", tenant).toString();
     return gateway.awaitOk(gateway.insist("POST", "backups/" + backup + ":restore-in-place", body));
@@ -241,10 +261,11 @@ final class MissedMoves implements AutoCloseable {
   private void repair(String tenant, String backup) throws InterruptedException {
     List<Integer> lost = lostKeys(tenant);
     boolean restores = random.nextInt(3) > 0;
+    if (!restores || hasIntactShards(tenant)) {
+      gateway.insist("POST", "tenants/" + tenant + ":accept-loss", "{}");
+    }
     if (restores) {
       assertThat(restore(tenant, backup)).isPresent();
-    } else {
-      gateway.insist("POST", "tenants/" + tenant + ":accept-loss", "{}");
     }
     assertThat(state(tenant)).isEqualTo("active");
     Session owner = cluster.signIn(tenant);

@@ -150,6 +150,11 @@ final class Backups {
     TenantRecord tenant =
         idleTenant(
             "backup.restore_in_place", Use.RESTORE_IN_PLACE, request.getTenant(), group, catalog);
+    if (group.isEmpty() && LostShards.areSome(tenant)) {
+      throw conflict(
+          "tenant %s has lost shards, so the newer keys of its other shards can't be saved for an undo. %s"
+              .formatted(tenant.getName(), LostShards.remedy(tenant.getName())));
+    }
     JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
     Optional<Cut> cut = request.hasCut() ? Optional.of(request.getCut()) : Optional.empty();
     BackupWork.Builder keys =

@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /**
  * The backups that a cluster makes without an operator, and the finding that it has none. A store
- * gives the cluster a schedule once, so a deleted one stays deleted. The first backup waits for the
+ * gives the cluster a schedule once, so a deleted one stays deleted. The schedule waits for the
  * first write: an empty cluster may be about to restore another one, and its own backup would block
  * that restore, and be the newest in the store. Pure.
  */
@@ -41,7 +41,8 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
         || !view.getCluster().getBackupStore().hasKeys()) {
       return Optional.empty();
     }
-    if (awaitsSchedule()) {
+    boolean isInUse = hasData(context.observed()) && view.getJobsCount() == 0;
+    if (awaitsSchedule() && (isInUse || system(view).getLastBackupAtMs() > 0)) {
       return Optional.of(
           CatalogChange.newBuilder()
               .setScheduleBackups(
@@ -52,8 +53,7 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
     }
     if (config.isRequired()
         && awaitsFirstRun()
-        && hasData(context.observed())
-        && view.getJobsCount() == 0
+        && isInUse
         && view.getGroupsList().stream()
             .allMatch(group -> context.states().isLed(group.getGroupId(), context.monotonicMs()))) {
       return Optional.of(

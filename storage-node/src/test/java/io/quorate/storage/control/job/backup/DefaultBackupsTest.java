@@ -39,7 +39,9 @@ final class DefaultBackupsTest {
   }
 
   @Test
-  void aStoreBringsATestedSchedule() {
+  void aStoreBringsATestedScheduleOnceThereIsData() {
+    assertThat(next()).isEmpty();
+    view.addTenantsBuilder().setName("acme");
     assertThat(next().orElseThrow().getScheduleBackups().getSchedule().getTrial()).isTrue();
     assertThat(finding()).isEmpty();
   }
@@ -105,6 +107,7 @@ final class DefaultBackupsTest {
   @Test
   void aRehearsalLeavesTheStoreAlone() {
     isReadOnly = true;
+    view.addTenantsBuilder().setName("acme");
 
     assertThat(next()).isEmpty();
   }

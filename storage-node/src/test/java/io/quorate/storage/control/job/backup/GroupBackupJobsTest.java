@@ -1,6 +1,7 @@
 package io.quorate.storage.control.job.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.AuditRecord;
@@ -173,9 +174,18 @@ final class GroupBackupJobsTest {
   }
 
   @Test
+  void aTenantWithLostAndIntactShardsIsNotRestoredInPlace() {
+    catalog.put(CatalogKeys.tenant("acme"), LostShards.with(create("acme"), 0, 2, true));
+    CatalogChange.Builder restore = CatalogChange.newBuilder();
+    restore.getRestoreInPlaceBuilder().setBackupId("b").setTenant("acme");
+    assertThatThrownBy(() -> change(restore)).hasMessageContaining("can't be saved for an undo");
+  }
+
+  @Test
   void lostShardsStayLostAfterARestoreOfPrefixesThatShareNothing() {
     TenantRecord acme = create("acme");
-    catalog.put(CatalogKeys.tenant("acme"), LostShards.with(acme, 0, 2, true));
+    int last = acme.getShards() - 1;
+    catalog.put(CatalogKeys.tenant("acme"), LostShards.with(acme, 0, last, true));
     CatalogChange.Builder restore = CatalogChange.newBuilder();
     restore
         .getRestoreInPlaceBuilder()
@@ -189,7 +199,7 @@ final class GroupBackupJobsTest {
       job = advance(job, groupId, "");
     }
     assertThat(job.getResult()).isEqualTo("ok");
-    assertThat(LostShards.text(read().tenant("acme"))).isEqualTo("0-2");
+    assertThat(LostShards.text(read().tenant("acme"))).isEqualTo("0-" + last);
   }
 
   @Test

@@ -119,7 +119,7 @@ final class MoveRecoveryTest {
           assertThat(cluster.job.getResult()).isEqualTo("ok");
           assertThat(cluster.job.getMove().getMovedKeys()).isEqualTo(KEYS);
         } else {
-          assertThat(cluster.job.getError()).contains("Restore the tenant in place");
+          assertThat(cluster.job.getError()).contains("Restore a backup");
           assertThat(LostShards.text(cluster.tenant())).isEqualTo("0-3");
           assertThat(owners(cluster)).containsExactly("g2");
         }
