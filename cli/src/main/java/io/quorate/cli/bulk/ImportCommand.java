@@ -3,7 +3,9 @@ package io.quorate.cli.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CliException;
+import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.ExpectedError;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bulk.Conversion.Records;
@@ -14,6 +16,7 @@ import io.quorate.cli.output.Units;
 import io.quorate.client.Auth;
 import io.quorate.client.BulkAdvice;
 import io.quorate.client.Kv;
+import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
@@ -47,7 +50,8 @@ import picocli.CommandLine.Parameters;
       "input can be compressed with gzip, and text can be UTF-16. All these need space for",
       "temporary files in $TMPDIR.",
       "A snapshot that is imported into a tenant with one shard also raises its revision and",
-      "compacts its history, so that the caches of etcd's clients reload.",
+      "compacts its history, so that the caches of etcd's clients reload. That can't be undone,",
+      "so it needs a confirmation if the tenant has keys.",
       "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
       "interruption. It skips the requests that the cluster has acknowledged. It does not",
@@ -127,6 +131,7 @@ public final class ImportCommand extends ResultCommand {
           "Grant the leases of an etcd snapshot with their remaining time, and import their keys.")
   boolean keepsLeases;
 
+  @Mixin Confirmation confirmation = new Confirmation();
   @Mixin DiffOption diff = new DiffOption();
   @Mixin ConversionOptions conversionOptions = new ConversionOptions();
 
@@ -217,10 +222,14 @@ public final class ImportCommand extends ResultCommand {
       shell.say("continuing after line " + start.lines());
     }
     BulkSender sender = BulkSender.connect(kv, retryFor);
-    boolean replacesEtcd =
-        in.format() == InputFormat.ETCD_SNAPSHOT
-            && sender.advice().shards() == 1
-            && raise(kv, records.revision());
+    boolean isOfEtcd = in.format() == InputFormat.ETCD_SNAPSHOT && sender.advice().shards() == 1;
+    if (isOfEtcd && start.lines() == 0 && !confirmation.isSkipped() && hasKeys(kv)) {
+      confirmation.ask(
+          shell,
+          "The tenant already has keys. This import compacts its history, so it can't be undone.",
+          "import");
+    }
+    boolean replacesEtcd = isOfEtcd && raise(kv, records.revision());
     ImportUndo undo = new ImportUndo(sender, target.client());
     // A resumed import has missed the state before its first write, and a compaction discards it.
     WindowWriter.Sender writes = start.lines() > 0 || replacesEtcd ? sender : undo;
@@ -307,6 +316,13 @@ public final class ImportCommand extends ResultCommand {
               + "); restart etcd's clients after the import");
       return false;
     }
+  }
+
+  /** A caller who can't read all keys can't compact the history either. */
+  private static boolean hasKeys(Kv kv) {
+    ScanRequest first = ScanRequest.all().withLimit(1).withKeysOnly(true);
+    return ExpectedError.emptyIf(ErrorCode.PERMISSION_DENIED, () -> kv.scan(first).hasNext())
+        .orElse(false);
   }
 
   private static String text(Report report) {

@@ -6,17 +6,20 @@ import java.net.URISyntaxException;
 import java.util.Objects;
 
 /** The URL of a gateway, as people type or copy it. */
-final class GatewayUrl {
+public final class GatewayUrl {
   private GatewayUrl() {}
 
-  /**
-   * Adds a missing scheme, and strips the web UI's path. The scheme is HTTPS except on loopback, so
-   * that a credential crosses a network in clear text only on request.
-   */
+  /** Adds a missing scheme, and strips the web UI's path. */
   static String of(String given) {
-    String url =
-        given.contains("://") ? given : (isLoopback(given) ? "http://" : "https://") + given;
-    return url.replaceFirst("(?<!/)/ui([/?#].*)?$", "");
+    return withScheme(given).replaceFirst("(?<!/)/ui([/?#].*)?$", "");
+  }
+
+  /**
+   * Adds a missing scheme. It is HTTPS except on loopback, so that a credential crosses a network
+   * in clear text only on request.
+   */
+  public static String withScheme(String given) {
+    return given.contains("://") ? given : (isLoopback(given) ? "http://" : "https://") + given;
   }
 
   /** Whether two URLs differ at most in case, in a default port or in a final slash. */

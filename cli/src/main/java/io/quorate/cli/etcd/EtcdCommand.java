@@ -18,6 +18,7 @@ import io.quorate.client.admin.EtcdRequests.EtcdAccess;
 import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
 import io.quorate.client.admin.EtcdRequests.SetClientCas;
 import io.quorate.client.admin.SharedCaRequests.CaBindingInfo;
+import io.quorate.proto.bytes.ControlCharacters;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -226,7 +227,9 @@ public final class EtcdCommand extends CommandGroup {
     dryRun.confirm(
         shell,
         confirmation,
-        "This locks out all certificates from " + named.get(0).subject() + ".",
+        "This locks out all certificates from "
+            + ControlCharacters.escape(named.get(0).subject())
+            + ".",
         before.tenant());
     options.print(
         ConditionalUpdate.retried(() -> remove(admin, scope.tenant, named.get(0))),
@@ -277,6 +280,7 @@ public final class EtcdCommand extends CommandGroup {
   }
 
   static String describe(ClientCaInfo ca) {
-    return "%s, until %s, SHA-256 %s".formatted(ca.subject(), ca.expiresAt(), ca.fingerprint());
+    return "%s, until %s, SHA-256 %s"
+        .formatted(ControlCharacters.escape(ca.subject()), ca.expiresAt(), ca.fingerprint());
   }
 }

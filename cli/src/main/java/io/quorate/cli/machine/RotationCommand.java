@@ -154,7 +154,8 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
 
     @Option(
         names = "--keep-root",
-        description = "State that a recovery file that these machines once had has not leaked.")
+        description =
+            "Keep the clients' ca.pem, although a stolen node can then pose as a gateway. No recovery file must have leaked.")
     boolean keepsRoot;
 
     @Override

@@ -123,13 +123,13 @@ record RotationRequest(
     // Nothing is known about a machine that was removed earlier.
     List<String> suspects =
         options.expels().stream()
-            .filter(name -> find(name, all).map(MachineRecord::getHadRecoveryFile).orElse(true))
+            .filter(name -> find(name, all).map(RotationRequest::hadAuthority).orElse(true))
             .toList();
     if (!suspects.isEmpty() && !options.keepsRoot() && files.trusts(usual.root().orElseThrow())) {
       throw CliException.conflict(
           suspects.stream().allMatch(name -> find(name, all).isPresent())
               ? String.join(", ", suspects)
-                  + " has had a recovery file, which has the root's key; add --new-root, or --keep-root if that file has not leaked"
+                  + " has had the key of an authority that clients trust; add --new-root, or --keep-root if you accept that, and no recovery file has leaked with it"
               : "the cluster has no machine named %s; see quorate machine list. Only if it was removed earlier, add --new-root, or --keep-root if no recovery file has leaked with it"
                   .formatted(
                       String.join(
@@ -137,6 +137,11 @@ record RotationRequest(
                           suspects.stream().filter(name -> find(name, all).isEmpty()).toList())));
     }
     return usual;
+  }
+
+  /** A node has the issuing authority's key, and a recovery file has the root's. */
+  static boolean hadAuthority(MachineRecord machine) {
+    return machine.getHadRecoveryFile() || !machine.getNodeAddress().isEmpty();
   }
 
   private static Optional<MachineRecord> find(String name, List<MachineRecord> all) {

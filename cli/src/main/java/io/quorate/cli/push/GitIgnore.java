@@ -105,6 +105,8 @@ final class GitIgnore {
         new ProcessBuilder(command).directory(directory.toFile()).redirectError(errors.toFile());
     // In a hook of git, these name the repository of the hook.
     builder.environment().keySet().removeAll(Set.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
+    // A partial clone would fetch missing files, by a program that its configuration names.
+    builder.environment().put("GIT_ALLOW_PROTOCOL", "");
     try {
       Process process = builder.start();
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -275,7 +275,7 @@ class EtcdSnapshotIT {
       assertThat(etcd.owner("lock-copy", "kv import " + file).orFail().err())
           .contains("add --keep-leases", "raise-revisions --above");
       assertThat(keys(copy, true)).isEmpty();
-      etcd.owner("lock-copy", "kv import " + file + " --keep-leases").orFail();
+      etcd.owner("lock-copy", "kv import " + file + " --keep-leases --yes").orFail();
 
       assertThat(
               keys(copy, true).stream()
@@ -301,7 +301,9 @@ class EtcdSnapshotIT {
     try (EtcdClient source = newTenant("chosen");
         EtcdClient copy = newTenant("merged")) {
       etcd.owner("merged", "kv import " + hour + " --keep-leases --prefix a/").orFail();
-      etcd.owner("merged", "kv import " + month + " --keep-leases --prefix b/").orFail();
+      String second = "kv import " + month + " --keep-leases --prefix b/";
+      assertThat(etcd.owner("merged", second).exitCode()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+      etcd.owner("merged", second + " --yes").orFail();
 
       List<KeyValue> rows = keys(copy, false);
       assertThat(lease(copy, rows.get(0).getLease()).getTTL()).isLessThan(7_200);
@@ -310,7 +312,7 @@ class EtcdSnapshotIT {
       grant(source, 7, 600);
       put(source, "leased", 7);
       source.put("plain", "v");
-      String line = "kv import " + save("chosen") + " --keep-leases --prefix ";
+      String line = "kv import " + save("chosen") + " --yes --keep-leases --prefix ";
       etcd.owner("merged", line + "c/").orFail();
       etcd.owner("merged", line + "c/").orFail();
       Command.Ended taken = etcd.owner("merged", line + "d/");

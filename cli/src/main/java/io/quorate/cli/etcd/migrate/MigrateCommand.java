@@ -35,10 +35,10 @@ import picocli.CommandLine.Option;
       "leases. After an interruption, the same command continues. Sign in as the tenant's owner."
     },
     footer = {
-      "  quorate etcd migrate --endpoints 10.0.0.5:2379",
-      "  quorate etcd migrate --endpoints 10.0.0.5:2379 --switch --on-switch ./repoint",
-      "  quorate etcd migrate --endpoints 10.0.0.5:2379 --prefix /plane-1/ --user root",
-      "  quorate etcd migrate --endpoints 10.0.0.5:2379 --unfence"
+      "  quorate etcd migrate --endpoints https://10.0.0.5:2379",
+      "  quorate etcd migrate --endpoints https://10.0.0.5:2379 --switch --on-switch ./repoint",
+      "  quorate etcd migrate --endpoints https://10.0.0.5:2379 --prefix /plane-1/ --user root",
+      "  quorate etcd migrate --endpoints https://10.0.0.5:2379 --unfence"
     })
 public final class MigrateCommand extends ResultCommand {
   private static final long STOP_SECONDS = 20;

@@ -3,6 +3,7 @@ package io.quorate.cli.etcd.migrate;
 import io.quorate.cli.CliException;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
+import io.quorate.cli.context.GatewayUrl;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -89,11 +90,11 @@ final class SourceOptions {
     return authority != null || certificate != null;
   }
 
-  private URI url(String given) {
+  URI url(String given) {
     String invalid = "invalid --endpoints: " + given + " is not of the form https://HOST:PORT";
     try {
-      String scheme = hasTlsFiles() ? "https://" : "http://";
-      URI url = new URI(given.contains("://") ? given : scheme + given);
+      boolean isTls = hasTlsFiles() && !given.contains("://");
+      URI url = new URI(isTls ? "https://" + given : GatewayUrl.withScheme(given));
       UsageChecks.check(
           List.of("http", "https").contains(String.valueOf(url.getScheme()))
               && url.getHost() != null

@@ -64,7 +64,8 @@ final class ExpelIT {
       CompletableFuture<Integer> puts =
           CompletableFuture.supplyAsync(
               () -> write(client, stops), task -> new Thread(task).start());
-      String expel = "quorate machine expel d --yes --machine-timeout 25s";
+      assertThat(on("a", "quorate machine expel d --yes").err()).contains("add --new-root");
+      String expel = "quorate machine expel d --keep-root --yes --machine-timeout 25s";
       killWhenItSays("using the new secrets", expel);
       assertThat(on("a", expel).orFail().err())
           .contains("has expelled d", "shut out until", "API key", "quorate-recovery.json");
