@@ -59,6 +59,18 @@ export function onExpired(handler) {
   reauthenticate = handler;
 }
 
+let unconfirmed = 'none';
+
+/** Says, once, which servers have not confirmed the last change of rights. It is empty if all have. */
+export function takeRevocationWarning() {
+  const servers = unconfirmed;
+  unconfirmed = 'none';
+  if (servers === 'none') return '';
+  const cause =
+    servers === 'unknown' ? 'It is unknown whether all servers have this change' : `Not confirmed by ${servers}`;
+  return ` ${cause}, so earlier rights can still work for about a minute.`;
+}
+
 /**
  * One request; JSON in, JSON out. An expired session is renewed in place and the request sent again: a 401 says that
  * nothing was done.
@@ -79,6 +91,7 @@ export async function request(method, path, body, headers) {
     response = await once();
   }
   if (!response.ok) throw await errorOf(response);
+  unconfirmed = response.headers.get('Quorate-Unconfirmed-Servers') ?? unconfirmed;
   return response
     .text()
     .then((text) => (text ? JSON.parse(text) : null))

@@ -3,7 +3,7 @@
 // confirmation in one kind of dialog.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
-import { asApiError, isPassing, request } from '../api/api.js';
+import { asApiError, isPassing, request, takeRevocationWarning } from '../api/api.js';
 import { nameViews } from '../api/names.js';
 import { jobWarning, restoredState } from './format.js';
 import { icon } from './icons.js';
@@ -120,6 +120,7 @@ export class Page extends LitElement {
     /** A move or a change of members returns its job within its plan. @type {ActionReply} */
     let answer = reply?.job ?? reply ?? {};
     const tenant = new URLSearchParams(this.action?.path.split('?')[1]).get('tenant') ?? this.session.user?.tenant;
+    const unconfirmed = takeRevocationWarning();
     const secret = secretIn(answer, tenant);
     if (secret) this.session.showSecret(secret);
     while (answer.job_id && !answer.ended_at && this.isConnected) {
@@ -140,9 +141,9 @@ export class Page extends LitElement {
       this.outcome = '';
     } else {
       const text = answer.state === 'cancelled' ? `Job ${answer.job_id} cancelled` : done;
-      this.outcome = `${typeof text === 'function' ? text(answer) : text}.${restoredState(answer)}${jobWarning(answer)}`;
+      this.outcome = `${typeof text === 'function' ? text(answer) : text}.${restoredState(answer)}${jobWarning(answer)}${unconfirmed}`;
       if (advice && answer.state === 'ok') this.outcome = `${this.outcome} ${advice(answer)}`.trim();
-      if (jobWarning(answer)) this.warned = this.outcome;
+      if (jobWarning(answer) || unconfirmed) this.warned = this.outcome;
     }
     await this.load();
     return answer;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator.WaitForOptions;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
 import io.quorate.cli.certs.CertificateAuthority;
@@ -222,6 +223,26 @@ final class NoOverwriteUiIT {
     screen.waitForText("since it was read");
     staff("user delete ada --yes --tenant default");
     staff("role delete audit --tenant default");
+  }
+
+  @Test
+  void aChangeNamesTheServersThatHaveNotConfirmedIt() throws IOException {
+    staff("tenant create unconfirmed --shards 1");
+    open("system", "/ui/tenants/unconfirmed").button("Set limits…").click();
+    Map<String, String> headers = Map.of("Quorate-Unconfirmed-Servers", "node n4");
+    screen.page.route(
+        "**/admin/v1/tenants/unconfirmed",
+        route -> {
+          if (route.request().method().equals("PATCH")) {
+            route.fulfill(
+                new Route.FulfillOptions().setResponse(route.fetch()).setHeaders(headers));
+          } else {
+            route.resume();
+          }
+        });
+    fill("Requests a second", "50");
+    screen.button("Set the limits").click();
+    screen.waitForText("Not confirmed by node n4");
   }
 
   @Test
