@@ -65,7 +65,8 @@ public record BatchSender(Kv kv, Duration retryFor) {
   }
 
   private static boolean isTransient(BatchResult result) {
-    return result.error() instanceof ErrorCode error && error.isTransient();
+    ErrorCode error = result.error();
+    return error != null && error.isTransient();
   }
 
   private static void report(List<BatchResult> results, long[] lines, Rejections rejections) {

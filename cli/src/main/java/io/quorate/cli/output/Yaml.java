@@ -34,7 +34,7 @@ public final class Yaml {
     options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
     Representer representer =
         new Representer(options) {
-          /** Only in double quotes does an escape keep the value. */
+          // Only in double quotes does an escape keep the value.
           @Override
           protected Node representScalar(Tag tag, String value, @Nullable ScalarStyle style) {
             boolean isPlain = ControlCharacters.escapeKeepingLayout(value).equals(value);

@@ -40,13 +40,14 @@ final class FolderParserTest {
         hosts: [a, {ports: [x]}, [y]]
         routes: {"[/api/1/**]": {to: $1}, 404: gone, 2fa: app}
         motto: |
-          one line
+          two
+          lines
         """;
     var pushed =
         new HashMap<>(Map.of("admins", "[]", "limits", "{}", "proxy", "~", "user", "null"));
     pushed.putAll(Map.of("hosts/0", "a", "hosts/1/ports/0", "x", "hosts/2/0", "y"));
     pushed.putAll(Map.of("routes/[/api/1/**]/to", "$1", "routes/404", "gone", "routes/2fa", "app"));
-    pushed.put("motto", "one line\n");
+    pushed.put("motto", "two\nlines\n");
     var spring =
         (EnumerablePropertySource<?>)
             new YamlPropertySourceLoader()

@@ -250,7 +250,10 @@ class ClusterLifeTest {
       byte[] line = row.getRecord().toByteArray();
       chain.accept(line);
       // A new cluster adopts its backup store and its keys by itself.
-      boolean isOwn = AuditLine.read(line).getAction().matches("backup.(adopt_store|accept_keys)");
+      boolean isOwn =
+          AuditLine.read(line)
+              .getAction()
+              .matches("backup.(adopt_store|accept_keys|take_inventory)");
       assertThat(AuditLine.read(line).getActor().getSubject())
           .isEqualTo(isOwn ? "quorate" : "test");
     }
@@ -311,9 +314,8 @@ class ClusterLifeTest {
   }
 
   @Test
-  void aForbiddenWriteFailsItsBatchEvenIfItIsAlsoInvalid() {
+  void aForbiddenWriteFailsItsBatch() {
     PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
-    put.getConditionBuilder().setAbsent(false);
     BatchRequest batch =
         BatchRequest.newBuilder().addOperations(BatchOperation.newBuilder().setPut(put)).build();
 
@@ -406,14 +408,18 @@ class ClusterLifeTest {
     batch.addOperations(
         BatchOperation.newBuilder()
             .setDelete(DeleteRequest.newBuilder().setKey(ByteString.copyFromUtf8("scan/none"))));
-    batch.addOperations(
-        BatchOperation.newBuilder().setGet(GetRequest.newBuilder().setKey(ByteString.EMPTY)));
+    BatchRequest invalid =
+        batch
+            .clone()
+            .addOperations(BatchOperation.newBuilder().setGet(GetRequest.getDefaultInstance()))
+            .build();
+    assertThat(refusal("n1", PublicMethods.KV_BATCH, invalid, token).status)
+        .isEqualTo(GrpcStatus.INVALID_ARGUMENT);
 
     BatchResponse answer = cluster.call("n1", PublicMethods.KV_BATCH, batch.build(), token);
-    assertThat(answer.getResultsCount()).isEqualTo(502);
+    assertThat(answer.getResultsCount()).isEqualTo(501);
     assertThat(answer.getResults(0).getPut().getVersion()).isEqualTo(1);
     assertThat(answer.getResults(500).getDelete().getDeleted()).isFalse();
-    assertThat(answer.getResults(501).getError().getCode()).isEqualTo("invalid_argument");
 
     assertThat(scan(token, ScanRequest.newBuilder(), names.size())).isEqualTo(names);
     assertThat(scan(token, ScanRequest.newBuilder().setSnapshot(true), 0)).isEqualTo(names);

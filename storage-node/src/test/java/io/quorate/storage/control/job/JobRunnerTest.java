@@ -17,8 +17,8 @@ import io.quorate.model.catalog.Memberships;
 import io.quorate.model.job.Claim;
 import io.quorate.model.job.Job;
 import io.quorate.model.job.Use;
-import io.quorate.model.secret.MasterKeySource;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.store.TestKeys;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
@@ -247,7 +247,7 @@ final class JobRunnerTest {
       change.getTakeoverBuilder().setUndo("b");
     }
     Administration.Decision decision =
-        new Administration(1, MasterKeySource.NONE, 1)
+        new Administration(1, TestKeys.KEY, 1)
             .decide(cluster.catalog.records, change.build(), MapCatalog.NOW_MS);
     assertThat(decision.refusal().map(QuorateException::detail).orElse(""))
         .doesNotContain("unknown change");

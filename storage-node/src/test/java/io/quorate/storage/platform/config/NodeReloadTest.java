@@ -64,11 +64,13 @@ class NodeReloadTest {
     long other =
         setting.initial().equals(Long.toString(setting.max())) ? setting.min() : setting.max();
     String needed =
-        setting.key().startsWith("authority.")
-            ? "authority.key_file: secret\ntls: {certificate: secret, private_key: secret, ca: secret}\n"
-            : setting.key().matches("raft.(heartbeat_ms|batch_bytes)")
-                ? "raft.election_timeout_ms: 1m\n"
-                : "";
+        switch (setting.key()) {
+          case "raft.heartbeat_ms", "raft.batch_bytes" -> "raft.election_timeout_ms: 1m\n";
+          case "backup.archive_interval_ms" -> "backup.directory: backups\n";
+          case String key when key.startsWith("authority.") ->
+              "authority.key_file: secret\ntls: {certificate: secret, private_key: secret, ca: secret}\n";
+          default -> "";
+        };
     NodeConfig before =
         needed.isEmpty() ? live.get() : NodeConfigFile.read(write(needed), Map.of());
     NodeConfig next = NodeConfigFile.read(write(needed + setting.key() + ": " + other), Map.of());

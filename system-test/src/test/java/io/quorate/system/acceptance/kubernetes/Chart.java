@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.kubernetes;
 import com.marcnuri.helm.Helm;
 import io.quorate.system.harness.Distribution;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,27 +18,43 @@ record Chart(List<Map<String, Object>> objects) {
   static final Path DIRECTORY = Distribution.find().root().resolve("deploy/kubernetes");
 
   /**
-   * Renders it.
+   * Renders it, as without a cluster.
    *
    * @param values by their paths, such as {@code nodes.replicas}
    */
   static Chart render(Map<String, Object> values) {
-    return render(DIRECTORY, values);
+    return render(Copies.PLAIN, values);
+  }
+
+  /** Renders it with its hooks, as in a cluster that has its secret or lacks it. */
+  static Chart renderWithHooks(boolean findsSecret) {
+    return render(findsSecret ? Copies.INSTALLED : Copies.WITH_HOOKS, Map.of());
   }
 
   /**
-   * Renders it with its hooks, which this Helm library leaves out: in a copy of the chart, the
-   * annotation {@code helm.sh/hook} is renamed to {@code hook}.
+   * This Helm library leaves hooks out, and sends a lookup to a cluster. So in copies of the chart,
+   * the annotation {@code helm.sh/hook} is renamed, and the lookup's result is fixed.
    */
-  static Chart renderWithHooks(Path copy) throws IOException {
-    try (Stream<Path> files = Files.walk(DIRECTORY)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path target = copy.resolve(DIRECTORY.relativize(file));
-        Files.createDirectories(target.getParent());
-        Files.writeString(target, Files.readString(file).replace("helm.sh/hook:", "hook:"));
+  private static final class Copies {
+    static final Path PLAIN = copy("helm.sh/hook:", false);
+    static final Path WITH_HOOKS = copy("hook:", false);
+    static final Path INSTALLED = copy("hook:", true);
+
+    private static Path copy(String hook, boolean findsSecret) {
+      String lookup = "lookup \"v1\" \"Secret\" .Release.Namespace .Values.secret";
+      try (Stream<Path> files = Files.walk(DIRECTORY)) {
+        Path copy = Files.createTempDirectory("chart");
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Path target = copy.resolve(DIRECTORY.relativize(file));
+          Files.createDirectories(target.getParent());
+          String text = Files.readString(file).replace("helm.sh/hook:", hook);
+          Files.writeString(target, text.replace(lookup, Boolean.toString(findsSecret)));
+        }
+        return copy;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
     }
-    return render(copy, Map.of());
   }
 
   private static Chart render(Path directory, Map<String, Object> values) {

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -84,8 +83,8 @@ final class ChartTest {
   }
 
   @Test
-  void aJobRestartsTheNodesInsteadOfTheController(@TempDir Path copy) throws IOException {
-    Chart chart = Chart.renderWithHooks(copy);
+  void aJobRestartsTheNodesInsteadOfTheController() {
+    Chart chart = Chart.renderWithHooks(false);
     JsonNode nodes = tree(chart, "StatefulSet", "quorate-node");
     assertThat(nodes.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
     // The field is immutable, and with OrderedReady the first pod would wait for a quorum forever.
@@ -98,8 +97,8 @@ final class ChartTest {
   }
 
   @Test
-  void aJobChecksThePodsThatAnUpgradeOrARollbackRemoves(@TempDir Path copy) throws IOException {
-    Chart chart = Chart.renderWithHooks(copy);
+  void aJobChecksThePodsThatAnUpgradeOrARollbackRemoves() {
+    Chart chart = Chart.renderWithHooks(false);
     JsonNode job = tree(chart, "Job", "quorate-check");
     assertThat(job.at("/metadata/annotations/hook").asText()).isEqualTo("pre-upgrade,pre-rollback");
     assertThat(job.at("/spec/template/spec/containers/0/args"))
@@ -115,20 +114,21 @@ final class ChartTest {
   }
 
   @Test
-  void nodesMayFoundAClusterOnlyWithAPermissionThatTemplatesLack(@TempDir Path copy)
-      throws IOException {
-    Chart chart = Chart.renderWithHooks(copy);
+  void nodesMayFoundAClusterOnlyWithAPermissionThatTemplatesLack() {
+    Chart chart = Chart.renderWithHooks(false);
 
     assertThat(tree(chart, "StatefulSet", "quorate-node").findValues("configMapKeyRef"))
         .map(reference -> reference.path("name").asText() + " " + reference.path("optional"))
         .containsExactly("quorate-founding true");
     assertThat(chart.objects())
         .noneMatch(object -> Chart.map(object.get("metadata")).containsValue("quorate-founding"));
+    assertThat(tree(Chart.renderWithHooks(true), "ConfigMap", "quorate-founding").path("data"))
+        .isNotEmpty();
   }
 
   @Test
-  void theHooksAreValid(@TempDir Path copy) throws Exception {
-    for (Map<String, Object> object : Chart.renderWithHooks(copy).objects()) {
+  void theHooksAreValid() throws Exception {
+    for (Map<String, Object> object : Chart.renderWithHooks(true).objects()) {
       judge(object);
     }
   }

@@ -25,7 +25,6 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -120,10 +119,7 @@ final class LostResponseIT {
 
   @TestFactory
   Stream<DynamicTest> commands() throws Exception {
-    Method parser = QuorateCli.class.getDeclaredMethod("commandLine", Shell.class, String[].class);
-    parser.setAccessible(true);
-    List<String> all =
-        commandsOf((CommandLine) parser.invoke(null, Shell.ofProcess(), new String[0])).toList();
+    List<String> all = commandsOf(QuorateCli.commandLine(Shell.ofProcess())).toList();
     List<String> covered =
         new ArrayList<>(calls.names("commands that change nothing in a cluster"));
     covered.addAll(calls.names("commands that need more than a cluster"));
@@ -267,7 +263,7 @@ final class LostResponseIT {
   }
 
   private static String routeOf(String line) {
-    return line.contains(" => ") ? line.split(" => ")[0] : "";
+    return line.contains(" => ") ? line.split(" => ", 2)[0] : "";
   }
 
   private static String callOf(String line) {
