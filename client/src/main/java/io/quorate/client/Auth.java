@@ -44,32 +44,6 @@ public final class Auth {
       grants = grants == null ? List.of() : List.copyOf(grants);
       tenants = tenants == null ? List.of() : List.copyOf(tenants);
     }
-
-    /** Creates an identity without a display name. */
-    public Identity(
-        String subject,
-        String tenant,
-        List<String> roles,
-        @Nullable String expiresAt,
-        List<KeyGrant> grants,
-        List<String> tenants) {
-      this(subject, tenant, roles, expiresAt, grants, tenants, null);
-    }
-
-    /** Creates an identity without single sign-on. */
-    public Identity(
-        String subject,
-        String tenant,
-        List<String> roles,
-        @Nullable String expiresAt,
-        List<KeyGrant> grants) {
-      this(subject, tenant, roles, expiresAt, grants, List.of());
-    }
-
-    /** Creates an identity without custom roles. */
-    public Identity(String subject, String tenant, List<String> roles, @Nullable String expiresAt) {
-      this(subject, tenant, roles, expiresAt, List.of());
-    }
   }
 
   /** The prefix that distinguishes API keys from refresh tokens. */

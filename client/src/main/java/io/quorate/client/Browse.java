@@ -49,22 +49,7 @@ public final class Browse {
       @Nullable KeyValue record,
       @Nullable Author author,
       boolean isKept,
-      boolean hasGapAfter) {
-    /** Creates an entry that no gap follows. */
-    public HistoryEntry(
-        long revision,
-        @Nullable Instant time,
-        @Nullable KeyValue record,
-        @Nullable Author author,
-        boolean isKept) {
-      this(revision, time, record, author, isKept, false);
-    }
-
-    /** Creates an entry of the history window without an author. */
-    public HistoryEntry(long revision, @Nullable Instant time, @Nullable KeyValue record) {
-      this(revision, time, record, null, false);
-    }
-  }
+      boolean hasGapAfter) {}
 
   /** The keys and folders directly below a prefix, in order. A folder ends with the delimiter. */
   public Stream<Name> list(byte[] prefix, byte[] delimiter) {

@@ -32,9 +32,4 @@ public record Page(
         .map(group -> group.getKey() + ":" + group.getValue())
         .collect(Collectors.joining(","));
   }
-
-  /** Creates a page without a time. */
-  public Page(List<KeyValue> items, @Nullable String nextPageToken, Map<String, Long> revisions) {
-    this(items, nextPageToken, revisions, null);
-  }
 }

@@ -57,11 +57,6 @@ public record TransactionResult(
     results = List.copyOf(results);
   }
 
-  /** Creates the result of a transaction within one group. */
-  public TransactionResult(boolean succeeded, long revision, List<Step> results) {
-    this(succeeded, revision, results, 0);
-  }
-
   /** Returns the result of the get at the index. */
   public Optional<KeyValue> got(int index) {
     return step(index, Got.class).item();

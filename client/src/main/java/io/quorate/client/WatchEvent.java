@@ -29,11 +29,6 @@ public record WatchEvent(
     changes = List.copyOf(changes);
   }
 
-  /** Creates an event that is not a part of a transaction over several groups. */
-  public WatchEvent(String group, long revision, List<Change> changes, String resumeToken) {
-    this(group, revision, changes, resumeToken, 0, 0);
-  }
-
   /**
    * The change of one key.
    *
@@ -47,10 +42,6 @@ public record WatchEvent(
       @Nullable KeyValue put,
       @Nullable KeyValue previous,
       @Nullable Modification modified) {
-    /** Creates a change without a time and an author. */
-    public Change(byte[] key, @Nullable KeyValue put, @Nullable KeyValue previous) {
-      this(key, put, previous, null);
-    }
 
     public Optional<Instant> modifiedAt() {
       return Modifications.time(modified);

@@ -35,14 +35,5 @@ public record AuditEntry(
       @Nullable String subject,
       @Nullable String address,
       @Nullable String requestId,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String displayName) {
-    /** Creates an actor without a display name. */
-    public Actor(
-        @Nullable String tenant,
-        @Nullable String subject,
-        @Nullable String address,
-        @Nullable String requestId) {
-      this(tenant, subject, address, requestId, null);
-    }
-  }
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String displayName) {}
 }

@@ -15,12 +15,7 @@ public interface AutopilotRequests {
       boolean enabled,
       @Schema("Why it acts or waits, or would if it were on") String reason,
       @Schema("Its last 20 jobs, newest first") List<JobInfo> jobs,
-      @Schema("Whether it only replaces replicas that fail") boolean balancingDisabled) {
-    /** The state of an autopilot that balances. */
-    public AutopilotStatus(boolean enabled, String reason, List<JobInfo> jobs) {
-      this(enabled, reason, jobs, false);
-    }
-  }
+      @Schema("Whether it only replaces replicas that fail") boolean balancingDisabled) {}
 
   @AdminRoute(
       value = "GET /admin/v1/autopilot/plan",

@@ -520,10 +520,5 @@ public interface BackupRequests {
     public RestoreCluster(String backup, @Nullable String at, @Nullable String priority) {
       this(backup, at, priority, null, null);
     }
-
-    /** Creates a request with normal priority. */
-    public RestoreCluster(String backup, @Nullable String at) {
-      this(backup, at, null);
-    }
   }
 }

@@ -28,44 +28,6 @@ public interface EtcdRequests {
       @Schema("The common names of shared CAs that sign in to the tenant")
           List<CaBindingInfo> bindings)
       implements Tagged {
-    /** Without bindings. */
-    public EtcdAccess(
-        String tenant,
-        int shards,
-        @Nullable Integer port,
-        boolean tls,
-        List<String> advertiseUrls,
-        List<ClientCaInfo> clientCas,
-        @Nullable Boolean enabled,
-        @Nullable String proofName,
-        @Nullable String etag) {
-      this(
-          tenant, shards, port, tls, advertiseUrls, clientCas, enabled, proofName, etag, List.of());
-    }
-
-    /** Without an entity tag. */
-    public EtcdAccess(
-        String tenant,
-        int shards,
-        @Nullable Integer port,
-        boolean tls,
-        List<String> advertiseUrls,
-        List<ClientCaInfo> clientCas,
-        @Nullable Boolean enabled,
-        @Nullable String proofName) {
-      this(tenant, shards, port, tls, advertiseUrls, clientCas, enabled, proofName, null);
-    }
-
-    /** As an older gateway reports it. */
-    public EtcdAccess(
-        String tenant,
-        int shards,
-        @Nullable Integer port,
-        boolean tls,
-        List<String> advertiseUrls,
-        List<ClientCaInfo> clientCas) {
-      this(tenant, shards, port, tls, advertiseUrls, clientCas, null, null);
-    }
 
     public EtcdAccess {
       advertiseUrls = Lists.copyOrEmpty(advertiseUrls);
@@ -105,19 +67,5 @@ public interface EtcdRequests {
       @Schema("For operators: whether to end another tenant's reservation of an authority")
           @Nullable Boolean takeOver,
       @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
-      implements AdminRequest<EtcdAccess> {
-    /** Creates an unconditional request. */
-    public SetClientCas(
-        @Nullable String pem,
-        @Nullable String tenant,
-        @Nullable String proof,
-        @Nullable Boolean takeOver) {
-      this(pem, tenant, proof, takeOver, null);
-    }
-
-    /** Without proofs. */
-    public SetClientCas(@Nullable String pem, @Nullable String tenant) {
-      this(pem, tenant, null, null);
-    }
-  }
+      implements AdminRequest<EtcdAccess> {}
 }

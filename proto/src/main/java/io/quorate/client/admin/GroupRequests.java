@@ -95,12 +95,7 @@ public interface GroupRequests {
           @Nullable Integer keep,
       @Schema(value = "Keep snapshots younger than this, such as `7d`", format = Schema.TIME_SPAN)
           @Nullable String olderThan)
-      implements AdminRequest<SnapshotList> {
-    /** Creates a request without age-based retention. */
-    public DeleteSnapshots(String group, int keep) {
-      this(group, keep, null);
-    }
-  }
+      implements AdminRequest<SnapshotList> {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(

@@ -16,11 +16,6 @@ public record Health(
     notices = Lists.copyOrEmpty(notices);
   }
 
-  /** Without notices. */
-  public Health(String state, String checkedAt, List<Finding> findings) {
-    this(state, checkedAt, findings, List.of());
-  }
-
   public boolean healthy() {
     return state.equals("healthy");
   }

@@ -31,31 +31,6 @@ public record IssuerInfo(
     scopes = Lists.copyOrEmpty(scopes);
   }
 
-  /** Without a warning. */
-  public IssuerInfo(
-      String name,
-      String url,
-      String audience,
-      String usernameClaim,
-      List<Grant> grants,
-      @Nullable String createdAt,
-      boolean singleSignOn,
-      List<String> scopes,
-      @Nullable String etag) {
-    this(name, url, audience, usernameClaim, grants, createdAt, singleSignOn, scopes, etag, null);
-  }
-
-  /** Without single sign-on. */
-  public IssuerInfo(
-      String name,
-      String url,
-      String audience,
-      String usernameClaim,
-      List<Grant> grants,
-      @Nullable String createdAt) {
-    this(name, url, audience, usernameClaim, grants, createdAt, false, List.of(), null);
-  }
-
   /** Grants these roles in the tenant to tokens whose claim equals or contains the value. */
   public record Grant(
       @Schema(value = "Such as `groups`", maxLength = 256) String claim,

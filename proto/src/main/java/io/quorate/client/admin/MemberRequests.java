@@ -54,11 +54,6 @@ public interface MemberRequests {
         String group, String node, boolean learner, boolean dryRun, @Nullable String planId) {
       this(group, node, learner, dryRun, planId, null);
     }
-
-    /** Creates a request without a plan id, so the current plan is used. */
-    public AddMember(String group, String node, boolean learner, boolean dryRun) {
-      this(group, node, learner, dryRun, null);
-    }
   }
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
@@ -87,12 +82,7 @@ public interface MemberRequests {
       @Schema(example = "n1") String node,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
-      implements GroupChangeRequest {
-    /** Creates a request without a plan id, so the current plan is used. */
-    public PromoteMember(String group, String node, boolean dryRun) {
-      this(group, node, dryRun, null);
-    }
-  }
+      implements GroupChangeRequest {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
@@ -103,12 +93,7 @@ public interface MemberRequests {
       @Schema(example = "n1") String node,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
-      implements GroupChangeRequest {
-    /** Creates a request without a plan id, so the current plan is used. */
-    public DemoteMember(String group, String node, boolean dryRun) {
-      this(group, node, dryRun, null);
-    }
-  }
+      implements GroupChangeRequest {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
@@ -122,19 +107,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId,
       @JobPriority @Nullable String priority)
-      implements GroupChangeRequest {
-
-    /** Creates a request with normal priority. */
-    public ReplaceMember(
-        String group, String node, @Nullable String with, boolean dryRun, @Nullable String planId) {
-      this(group, node, with, dryRun, planId, null);
-    }
-
-    /** Creates a request without a plan id, so the current plan is used. */
-    public ReplaceMember(String group, String node, @Nullable String with, boolean dryRun) {
-      this(group, node, with, dryRun, null);
-    }
-  }
+      implements GroupChangeRequest {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
@@ -147,18 +120,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId,
       @JobPriority @Nullable String priority)
-      implements GroupChangeRequest {
-
-    /** Creates a request with normal priority. */
-    public RepairMember(String group, String node, boolean dryRun, @Nullable String planId) {
-      this(group, node, dryRun, planId, null);
-    }
-
-    /** Creates a request without a plan id, so the current plan is used. */
-    public RepairMember(String group, String node, boolean dryRun) {
-      this(group, node, dryRun, null);
-    }
-  }
+      implements GroupChangeRequest {}
 
   @RequiredPermission(Permission.CLUSTER_RECOVER)
   @AdminRoute(
@@ -171,12 +133,7 @@ public interface MemberRequests {
       @Schema(example = "g1") String group,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
-      implements GroupChangeRequest {
-    /** Creates a request without a plan id, so the current plan is used. */
-    public RecoverGroup(String group, boolean dryRun) {
-      this(group, dryRun, null);
-    }
-  }
+      implements GroupChangeRequest {}
 
   @RequiredPermission(Permission.CLUSTER_RECOVER)
   @AdminRoute(
@@ -191,11 +148,7 @@ public interface MemberRequests {
       @Schema(value = "Only return the job, in state `planned`", example = "true") boolean dryRun,
       @Schema(value = "A revision that clients may have seen elsewhere", minimum = 1)
           @Nullable Long above)
-      implements AdminRequest<JobInfo> {
-    public RaiseRevisions(boolean dryRun) {
-      this(dryRun, null);
-    }
-  }
+      implements AdminRequest<JobInfo> {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(

@@ -72,13 +72,7 @@ public interface MoveRequests {
       @Schema(value = MemberRequests.DRY_RUN, example = "true") boolean dryRun,
       @JobPriority @Nullable String priority,
       @Schema(MemberRequests.PLAN_ID) @Nullable String planId)
-      implements AdminRequest<MovePlan> {
-    /** Creates a request without a plan id, so the current plan is used. */
-    public RemoveGroup(
-        String group, @Nullable String to, boolean dryRun, @Nullable String priority) {
-      this(group, to, dryRun, priority, null);
-    }
-  }
+      implements AdminRequest<MovePlan> {}
 
   /** What a job will move. */
   record MovePlan(
@@ -87,17 +81,8 @@ public interface MoveRequests {
       @Schema("An estimate of the keys and values that are copied") long copyBytes,
       List<String> warnings,
       @Schema("null for a dry run, and if the shards are already there") @Nullable JobInfo job,
-      @Schema("Pass it as `plan_id` to run exactly this plan or nothing") @Nullable String planId) {
-    /** Creates a plan without an id. */
-    public MovePlan(
-        List<PlannedShards> moves,
-        int totalMoves,
-        long copyBytes,
-        List<String> warnings,
-        @Nullable JobInfo job) {
-      this(moves, totalMoves, copyBytes, warnings, job, null);
-    }
-  }
+      @Schema("Pass it as `plan_id` to run exactly this plan or nothing")
+          @Nullable String planId) {}
 
   /** Shards that are handed over together. */
   record PlannedShards(

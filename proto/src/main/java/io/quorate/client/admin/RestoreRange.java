@@ -13,14 +13,4 @@ public record RestoreRange(
         @Nullable String earliest,
     @Schema("The requested time as a timestamp, or `latest`") @Nullable String at,
     @Schema("The last usable backup before that time") @Nullable String backupId,
-    @Schema("Why a later backup was skipped; null if none was") @Nullable String warning) {
-  /** Creates a range without a warning. */
-  public RestoreRange(
-      @Nullable String tenant,
-      boolean archive,
-      @Nullable String earliest,
-      @Nullable String at,
-      @Nullable String backupId) {
-    this(tenant, archive, earliest, at, backupId, null);
-  }
-}
+    @Schema("Why a later backup was skipped; null if none was") @Nullable String warning) {}

@@ -22,16 +22,4 @@ public record RevertInfo(
   public RevertInfo {
     errorCode = errorCode == null ? LegacyErrors.codeOfJob(job.error()) : errorCode;
   }
-
-  /** Creates a revert without the code of an error. */
-  public RevertInfo(
-      JobInfo job,
-      long restored,
-      long deleted,
-      long skipped,
-      @Nullable String asOf,
-      String position,
-      String undoPosition) {
-    this(job, restored, deleted, skipped, asOf, position, undoPosition, null);
-  }
 }

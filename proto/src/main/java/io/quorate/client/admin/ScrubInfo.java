@@ -18,16 +18,4 @@ public record ScrubInfo(
   public ScrubInfo {
     damagedFiles = Lists.copyOrEmpty(damagedFiles);
   }
-
-  /** A scrub whose kinds of damaged files are unknown. */
-  public ScrubInfo(
-      String groupId,
-      String nodeId,
-      String state,
-      @Nullable String endedAt,
-      long durationMs,
-      long bytes,
-      boolean foundDamage) {
-    this(groupId, nodeId, state, endedAt, durationMs, bytes, foundDamage, List.of());
-  }
 }

@@ -14,16 +14,4 @@ public record SessionInfo(
     @Schema("Whether it is the caller's own") boolean current,
     @Schema("What the issuer calls the user. It is not unique, and users may be able to choose it")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        @Nullable String displayName) {
-  /** Creates a session without a display name. */
-  public SessionInfo(
-      String id,
-      String username,
-      @Nullable String address,
-      @Nullable String createdAt,
-      @Nullable String renewedAt,
-      @Nullable String endsAt,
-      boolean current) {
-    this(id, username, address, createdAt, renewedAt, endsAt, current, null);
-  }
-}
+        @Nullable String displayName) {}

@@ -28,10 +28,5 @@ public interface SigningKeyRequests {
       @Schema(
               "Deletes older keys when this one signs, after a leak: all users have to log in again")
           @Nullable Boolean revokeOld)
-      implements AdminRequest<SigningKeyInfo> {
-
-    public RotateSigningKey(@Nullable String publishFor) {
-      this(publishFor, null);
-    }
-  }
+      implements AdminRequest<SigningKeyInfo> {}
 }

@@ -24,40 +24,4 @@ public record TenantUsage(
   public TenantUsage {
     work = Lists.copyOrEmpty(work);
   }
-
-  /** The usage of a tenant without kept versions. */
-  public TenantUsage(
-      String name,
-      long keys,
-      long bytes,
-      boolean complete,
-      @Nullable StorageQuota quota,
-      String quotaState,
-      @Nullable RetainedHistory history,
-      List<WorkShare> work) {
-    this(name, keys, bytes, complete, quota, quotaState, history, work, 0);
-  }
-
-  /** The usage of a tenant whose work is not known. */
-  public TenantUsage(
-      String name,
-      long keys,
-      long bytes,
-      boolean complete,
-      @Nullable StorageQuota quota,
-      String quotaState,
-      @Nullable RetainedHistory history) {
-    this(name, keys, bytes, complete, quota, quotaState, history, List.of());
-  }
-
-  /** The usage of a tenant whose history is not known. */
-  public TenantUsage(
-      String name,
-      long keys,
-      long bytes,
-      boolean complete,
-      @Nullable StorageQuota quota,
-      String quotaState) {
-    this(name, keys, bytes, complete, quota, quotaState, null);
-  }
 }
