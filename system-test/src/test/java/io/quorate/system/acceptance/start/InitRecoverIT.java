@@ -28,6 +28,8 @@ final class InitRecoverIT {
   private static final String RECOVER = "quorate init --recover recovery.json";
   private static final String LOGIN =
       "quorate login https://127.0.0.1:%s --ca etc/quorate/ca.pem --user admin --password-file ../a/etc/quorate/default.password";
+  private static final String STAFF_LOGIN =
+      LOGIN.replace("default.password", "admin.password --tenant system");
 
   @TempDir Path home;
   private LocalMachines machines;
@@ -72,7 +74,7 @@ final class InitRecoverIT {
     assertThat(greeting("b", ofB)).isEqualTo("hello");
     on("a", "systemctl start quorate-node quorate-gateway").orFail();
     Await.untilTrue("the old cluster's answer", () -> put("a").contains("cluster_replaced"));
-    on("a", LOGIN.formatted(port(ofA)) + " --tenant system").orFail();
+    on("a", STAFF_LOGIN.formatted(port(ofA))).orFail();
     String health = on("a", "quorate cluster health").out();
     assertThat(health).contains("undo-takeover");
     assertThat(on("a", "quorate tenant create late").err()).contains("cluster_replaced");
@@ -86,7 +88,7 @@ final class InitRecoverIT {
     on("a", LOGIN.formatted(port(ofA))).orFail();
     assertThat(on("a", "quorate kv get greeting --stale").out()).contains("hello");
 
-    on("a", LOGIN.formatted(port(ofA)) + " --tenant system").orFail();
+    on("a", STAFF_LOGIN.formatted(port(ofA))).orFail();
     assertThat(on("a", "quorate status").out().lines().findFirst().orElseThrow())
         .contains("replaced");
     String successor = health.replaceFirst("(?s).*undo-takeover\\s+([0-9a-f-]{36}).*", "$1");
