@@ -28,7 +28,7 @@ record FoundingMarker(String nodeId, Path directory) {
       "To found a new, empty cluster, run on one node: quorate node --config FILE --found";
 
   private static final String REMEDY =
-      "Bring the data directories back, or recover the cluster. " + OVERRIDE;
+      "Bring the data directories back, or rebuild the cluster from a backup. " + OVERRIDE;
 
   /** The finding by which an empty node tells its peers that it has had a cluster. */
   Optional<Finding> finding() {
