@@ -62,7 +62,7 @@ class Gateways:
             raise PermissionDeniedError(
                 "permission_denied",
                 f"a test can't use the cluster of QUORATE_URL ({url}); create the client in a test"
-                " with the fixture quorate_tenant, or set pytest's option quorate_isolation=session",
+                " with the fixture quorate_tenant, or set quorate_isolation=session for pytest",
             )
 
     def _new_tls(self) -> ssl.SSLContext:

@@ -93,14 +93,14 @@ final class JavaCalls {
     add("Locks.tryLock", "POST /v1/locks", () -> locks.tryLock("a", HOUR).orElseThrow().close());
     add("Held.close", "DELETE", () -> locks.lock("a", HOUR).close());
     add(
-        "Lock.close",
+        "Held.close",
         "DELETE",
         () -> locks.tryLock("a", leases.hold(HOUR), HOUR).orElseThrow().close());
     add(
         "Elections.campaign",
         "POST /v1/elections",
         () -> elections.campaign("a", ZERO, HOUR).close());
-    add("Leadership.close", "DELETE", () -> elections.campaign("a", ZERO, HOUR).close());
+    add("Held.close", "DELETE", () -> elections.campaign("a", ZERO, HOUR).close());
     add("Leadership.proclaim", "PUT", () -> elections.campaign("b", ZERO, HOUR).proclaim(KEY));
   }
 
