@@ -77,7 +77,7 @@ final class ProcessWiring {
     this.clock =
         new ClusterClock(System::currentTimeMillis, MonotonicClock::nowMs, clockFile.read());
     this.origin = CopyOrigin.open(directory, config.node().advertise().toString(), startedAtMs);
-    feed.distrustKeysBefore(origin::clonedAtMs);
+    feed.distrustKeysBefore(origin::clonedAtMs, origin::isFirstStart);
     long budgetBytes = config.node().memoryBudgetBytes();
     this.memory = budgetBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(budgetBytes);
     this.vertx =

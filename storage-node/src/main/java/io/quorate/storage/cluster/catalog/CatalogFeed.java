@@ -11,6 +11,7 @@ import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -41,6 +42,7 @@ public final class CatalogFeed {
   private volatile CatalogContent local = CatalogContent.EMPTY;
   private volatile @Nullable Routing routing;
   private volatile LongSupplier clonedAtMs = () -> 0;
+  private volatile BooleanSupplier isFirstStart = () -> false;
 
   private record Routing(long revision, RoutingTable table) {}
 
@@ -63,18 +65,20 @@ public final class CatalogFeed {
   }
 
   /** Sets the time before which signing keys are those of a clone's original. */
-  public void distrustKeysBefore(LongSupplier timeMs) {
+  public void distrustKeysBefore(LongSupplier timeMs, BooleanSupplier isFirstStartOfCopy) {
     clonedAtMs = timeMs;
+    isFirstStart = isFirstStartOfCopy;
   }
 
   /**
    * Whether no server may use the view, because its tokens would open the original of this clone.
    * That lasts until the leader of {@code meta} has replaced the keys, or a peer has shown that
-   * only this node has moved. During an upgrade, the leader may be unable to replace them.
+   * only this node has moved. During a rolling upgrade of an older copy, the leader may be unable
+   * to replace them.
    */
   public boolean hasForeignKeys(CatalogView view) {
     return SigningKeyPlan.hasKeyBefore(view, clonedAtMs.getAsLong())
-        && FormatLevel.SUPPORTED.isActiveIn(view);
+        && (FormatLevel.SAFE_DEFAULTS.isActiveIn(view) || isFirstStart.getAsBoolean());
   }
 
   public CatalogAge age() {

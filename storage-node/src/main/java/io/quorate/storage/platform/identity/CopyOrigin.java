@@ -38,13 +38,20 @@ public final class CopyOrigin {
   private static final String HEADER = "quorate-origin 1 ";
   private static final Pattern CONTENT = Pattern.compile(HEADER + "([0-9a-f]{16}) (\\d{1,18})\n");
 
+  /** The nodes of one copy start within this time. */
+  private static final long START_SPREAD_MS = 600_000;
+
   private final Path file;
   private final String place;
   private final boolean isNewNode;
   private final Set<String> heardFrom = ConcurrentHashMap.newKeySet();
   private volatile long beganAtMs;
 
-  private CopyOrigin(Path file, String place, long beganAtMs, boolean isNewNode) {
+  /** When this process first ran in a new place; 0 if the node has run here before. */
+  private final long arrivedAtMs;
+
+  private CopyOrigin(Path file, String place, long beganAtMs, boolean isNewNode, long arrivedAtMs) {
+    this.arrivedAtMs = arrivedAtMs;
     this.isNewNode = isNewNode;
     this.file = file;
     this.place = place;
@@ -68,7 +75,7 @@ public final class CopyOrigin {
         if (stored.matches() && stored.group(1).equals(place)) {
           // The statement of an abandoned move would hold for a later image of this disk.
           Files.deleteIfExists(statement);
-          return new CopyOrigin(file, place, Long.parseLong(stored.group(2)), isNewNode);
+          return new CopyOrigin(file, place, Long.parseLong(stored.group(2)), isNewNode, 0);
         }
         if (stored.matches() && hasMovedFrom(stored.group(1), directory.path(), statement)) {
           beganAtMs = Long.parseLong(stored.group(2));
@@ -79,7 +86,7 @@ public final class CopyOrigin {
         // Earlier versions kept no record, and their schedules must go on after the upgrade.
         beganAtMs = 0;
       }
-      CopyOrigin origin = new CopyOrigin(file, place, beganAtMs, isNewNode);
+      CopyOrigin origin = new CopyOrigin(file, place, beganAtMs, isNewNode, nowMs);
       origin.store(beganAtMs);
       Files.deleteIfExists(statement);
       return origin;
@@ -117,6 +124,11 @@ public final class CopyOrigin {
    */
   public long clonedAtMs() {
     return isNewNode ? 0 : beganAtMs;
+  }
+
+  /** Whether this copy of the cluster has begun with this start of the node. */
+  public boolean isFirstStart() {
+    return arrivedAtMs > 0 && arrivedAtMs - beganAtMs < START_SPREAD_MS;
   }
 
   /** Records that a peer's time has been merged. */
