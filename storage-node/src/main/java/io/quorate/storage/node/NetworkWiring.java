@@ -8,6 +8,7 @@ import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.runtime.admission.MachineList;
 import io.quorate.runtime.admission.PeerAdmission;
 import io.quorate.runtime.link.LinkMonitor;
 import io.quorate.runtime.link.RelayingClient;
@@ -21,7 +22,7 @@ import io.quorate.storage.data.raft.transport.RaftTransport;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.config.NodeAccess;
 import io.quorate.storage.platform.identity.ClusterKey;
-import io.quorate.storage.platform.identity.MachineListFile;
+import io.quorate.storage.platform.identity.MessageFile;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.platform.identity.PeerIdentities;
 import io.vertx.core.Vertx;
@@ -76,12 +77,18 @@ final class NetworkWiring {
   }
 
   private static PeerAdmission followMachines(ProcessWiring process) {
-    MachineListFile file = new MachineListFile(process.directory.path());
+    // With the saved list, a node rejects a removed machine before it has a catalog.
+    MessageFile<CatalogView> file =
+        new MessageFile<>(
+            process.directory.path().resolve("machines"),
+            CatalogView.getDefaultInstance(),
+            CatalogView.parser());
     PeerAdmission machines =
-        new PeerAdmission(file.read(), process.config.cluster().admitsUnknownMachines());
+        new PeerAdmission(
+            new MachineList(file.read()), process.config.cluster().admitsUnknownMachines());
     var _ = process.feed.subscribe(machines::follow);
     process.saveEverySecond(
-        "saving the list of machines", () -> file.saveIfChanged(machines.list()));
+        "saving the list of machines", () -> file.saveIfChanged(() -> machines.list().content()));
     return machines;
   }
 

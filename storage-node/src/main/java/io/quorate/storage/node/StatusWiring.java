@@ -1,5 +1,6 @@
 package io.quorate.storage.node;
 
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.runtime.jvm.StandardStreams;
@@ -17,6 +18,7 @@ import io.quorate.storage.data.raft.Impairment;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.MessageFile;
 import io.quorate.storage.service.metrics.GroupSampler;
 import io.quorate.storage.service.metrics.MemberChangeMetrics;
 import io.quorate.storage.service.metrics.MetricsServer;
@@ -44,7 +46,8 @@ final class StatusWiring {
   final StatusService service;
   final TenantSampler tenants = new TenantSampler();
   final GatewayRegistry gateways = new GatewayRegistry(MonotonicClock::nowMs);
-  final ReportedLeases leases = new ReportedLeases(MonotonicClock::nowMs);
+  final ReportedLeases leases;
+  final Runnable saveLeases;
   final MetricsService history;
 
   StatusWiring(
@@ -56,6 +59,15 @@ final class StatusWiring {
     NodeBackups backups = controller.backups;
     NodeConfig config = process.config;
     Replicas replicas = local.replicas;
+    MessageFile<NodeStatus> leaseFile =
+        new MessageFile<>(
+            process.directory.path().resolve("gateways"),
+            NodeStatus.getDefaultInstance(),
+            NodeStatus.parser());
+    this.leases = new ReportedLeases(MonotonicClock::nowMs, leaseFile.read());
+    this.saveLeases =
+        () -> leaseFile.saveIfChanged(() -> leases.toSave(config.cluster().maxCatalogAgeMs()));
+    process.saveEverySecond("saving the gateways' leases", saveLeases);
     this.readiness =
         new NodeReadiness(
             process.directory::identity,

@@ -298,6 +298,7 @@ public final class StorageNode {
     local.replicas.close();
     eraser.close();
     awaitQuietly(server.stop(), "the gRPC port");
+    status.saveLeases.run();
     local.close();
     awaitQuietly(status.metricsServer.stop(), "the metrics port");
     status.metrics.close();

@@ -4,8 +4,10 @@ import io.quorate.internal.v1.CatalogLease;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GatewayLoad;
 import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.model.catalog.CatalogAge;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * The leases on the catalog of the servers that have reported to this node as the leader of {@code
  * meta}. A lease runs out when its server stays silent. A former leader still lists the gateways,
- * because its successor never hears of one that is cut off. Thread-safe.
+ * also after a restart, because its successor never hears of one that is cut off. Thread-safe.
  */
 public final class ReportedLeases {
   private static final int MAX_GATEWAYS = 1_000;
@@ -40,8 +42,30 @@ public final class ReportedLeases {
 
   private long term;
 
-  public ReportedLeases(LongSupplier monotonicMs) {
+  /** The gateways in {@code saved} count as heard now. */
+  public ReportedLeases(LongSupplier monotonicMs, NodeStatus saved) {
     this.monotonicMs = monotonicMs;
+    for (CatalogLease lease : saved.getCatalogLeasesList()) {
+      gateways.put(lease.getGatewayId(), new Report(lease, monotonicMs.getAsLong()));
+    }
+  }
+
+  /**
+   * What a restart must keep: the gateways whose lease has not run out. It changes only when a
+   * gateway comes or goes.
+   */
+  public synchronized NodeStatus toSave(long wholeLeaseMs) {
+    long nowMs = monotonicMs.getAsLong();
+    return NodeStatus.newBuilder()
+        .addAllCatalogLeases(
+            gateways.values().stream()
+                .map(report -> report.at(nowMs))
+                .filter(lease -> lease.getRemainingMs() > 0)
+                .map(
+                    lease -> lease.toBuilder().clearRevision().setRemainingMs(wholeLeaseMs).build())
+                .sorted(Comparator.comparing(CatalogLease::getGatewayId))
+                .toList())
+        .build();
   }
 
   public synchronized void gatewayReported(ShareRequest report) {

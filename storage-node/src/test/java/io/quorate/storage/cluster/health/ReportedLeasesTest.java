@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GatewayLoad.Phase;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ShareRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ final class ReportedLeasesTest {
       CatalogView.newBuilder().addNodes(node("n1")).addNodes(node("n2")).build();
 
   private long nowMs;
-  private final ReportedLeases leases = new ReportedLeases(() -> nowMs);
+  private ReportedLeases leases = new ReportedLeases(() -> nowMs, NodeStatus.getDefaultInstance());
 
   @Test
   void theLeaseOfASilentNodeRunsOut() {
@@ -55,6 +56,19 @@ final class ReportedLeasesTest {
     nowMs = 25_000;
     report("connected", Phase.SERVING);
     assertThat(remaining(0)).containsExactly("gw 40000", "gw 60000");
+  }
+
+  @Test
+  void aRestartKeepsTheGatewaysThatMayStillServe() {
+    report("expired", Phase.SERVING);
+    nowMs = 100_000;
+    report("cut off", Phase.SERVING);
+
+    leases = new ReportedLeases(() -> nowMs, leases.toSave(60_000));
+
+    assertThat(remaining(0)).containsExactly("gw 60000");
+    nowMs = 165_000;
+    assertThat(leases.toSave(60_000).getCatalogLeasesList()).isEmpty();
   }
 
   private void report(String nodeId, long term) {

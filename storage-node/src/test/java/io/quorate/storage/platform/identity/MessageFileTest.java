@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class MachineListFileTest {
+final class MessageFileTest {
   private static final String GOLDEN =
       "71756f726174652d6d616368696e657320310abe3d1870080712060a0163b01301b213090a0268311201311801ba13090a0268321201321805";
 
@@ -20,11 +20,11 @@ final class MachineListFileTest {
 
   @Test
   void theFormatStaysTheSame() throws IOException {
-    new MachineListFile(directory).saveIfChanged(list());
+    file().saveIfChanged(list()::content);
 
     assertThat(HexFormat.of().formatHex(Files.readAllBytes(directory.resolve("machines"))))
         .isEqualTo(GOLDEN);
-    assertThat(new MachineListFile(directory).read().content()).isEqualTo(list().content());
+    assertThat(file().read()).isEqualTo(list().content());
   }
 
   @Test
@@ -32,10 +32,10 @@ final class MachineListFileTest {
     byte[] damaged = HexFormat.of().parseHex(GOLDEN);
     damaged[damaged.length - 1]++;
     Files.write(directory.resolve("machines"), damaged);
-    MachineListFile file = new MachineListFile(directory);
+    MessageFile<CatalogView> file = file();
 
-    assertThat(file.read().content()).isEqualTo(MachineList.EMPTY.content());
-    file.saveIfChanged(list());
+    assertThat(file.read()).isEqualTo(MachineList.EMPTY.content());
+    file.saveIfChanged(list()::content);
     assertThat(directory.resolve("machines")).hasBinaryContent(HexFormat.of().parseHex(GOLDEN));
   }
 
@@ -44,9 +44,14 @@ final class MachineListFileTest {
     CatalogView.Builder view = CatalogView.newBuilder().setRevision(7);
     view.getClusterBuilder().setClusterId("c");
 
-    new MachineListFile(directory).saveIfChanged(MachineList.EMPTY.next(view.build()));
+    file().saveIfChanged(MachineList.EMPTY.next(view.build())::content);
 
     assertThat(directory).isEmptyDirectory();
+  }
+
+  private MessageFile<CatalogView> file() {
+    return new MessageFile<>(
+        directory.resolve("machines"), CatalogView.getDefaultInstance(), CatalogView.parser());
   }
 
   private static MachineList list() {
