@@ -22,7 +22,7 @@ new_cluster() {
   on 1 'chown quorate: /backups; quorate init --groups 2 --backup-store /backups --set backup.archive_interval_ms=5s' >"$work/printed"
   if (($1 > 3)); then on 1 quorate machine token >>"$work/printed"; fi
   for n in "${numbers[@]:1}"; do
-    on "$n" "$(grep '^quorate join ' "$work/printed" | sed -n "$((n - 1))p")" &
+    on "$n" "$(grep '^echo ' "$work/printed" | sed -n "$((n - 1))p")" &
     pids+=($!)
   done
   for n in "${pids[@]}"; do wait "$n"; done
@@ -69,7 +69,7 @@ leak() {
     quorate certs issue gateway h1 --ip 10.0.0.1 --dir leaked/forged
     quorate certs issue client client --dir leaked/forged
     quorate cluster join-token >leaked/join.token
-    quorate machine token --replace h1 | cut -d' ' -f3 >leaked/machine.token
+    quorate machine token --replace h1 | cut -d' ' -f2 >leaked/machine.token
     quorate backup create --cluster
     quorate machine renew
     for tenant in default system; do quorate login https://10.0.0.1:8443 --ca /etc/quorate/ca.pem --tenant \$tenant --password-file leaked/\${tenant/system/admin}.password; done

@@ -18,7 +18,7 @@ export function joinFields() {
 
 /** @param {Api['MachineToken']} created @param {string | undefined} joined the node that has appeared since */
 export function joinSteps(created, joined) {
-  const command = `quorate join ${created.token}`;
+  const command = `echo ${created.token} | quorate join --token-file -`;
   return html`<p>
       Install the package on the new machine, and run this command there as root. It works for one machine, until
       ${dateTime(created.expires_at)}. Keep it secret, because it gives full control of the cluster.

@@ -47,9 +47,9 @@ import picocli.CommandLine.Parameters;
       "overwrites a cluster, and you can repeat it after an interruption."
     },
     footer = {
-      "  quorate join TOKEN",
+      "  echo TOKEN | quorate join --token-file -",
       "  quorate join --token-file token --zone b",
-      "  quorate join TOKEN --adopt"
+      "  quorate join --token-file token --adopt"
     })
 public final class JoinCommand extends ShellCommand implements Callable<Integer> {
   @Mixin MachineOptions options = new MachineOptions();
@@ -57,7 +57,8 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
   @Parameters(
       arity = "0..1",
       paramLabel = "TOKEN",
-      description = "From quorate init or quorate machine token.")
+      description =
+          "From quorate init or quorate machine token. Other users of the machine can see it.")
   @Nullable String text;
 
   @Option(
@@ -107,7 +108,7 @@ public final class JoinCommand extends ShellCommand implements Callable<Integer>
       return MachineTokens.parse(
           tokenFile == null
               ? Objects.requireNonNull(text)
-              : shell.readText(tokenFile).strip().replaceFirst("^quorate join ", ""));
+              : shell.readText(tokenFile).strip().replaceFirst("(?s)^echo (.*) \\| .*", "$1"));
     } catch (QuorateException e) {
       throw new CliException(ExitCode.USAGE, e.detail(), e);
     }

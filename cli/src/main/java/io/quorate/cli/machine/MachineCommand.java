@@ -45,8 +45,9 @@ public final class MachineCommand extends CommandGroup {
     GATEWAY
   }
 
+  /** The shell runs {@code echo} itself, so no process has the token among its arguments. */
   static String joinCommand(MachineTokenInfo created) {
-    return "quorate join " + created.token();
+    return "echo " + created.token() + " | quorate join --token-file -";
   }
 
   @Command(

@@ -106,7 +106,7 @@ final class OperatorFormsUiIT {
     screen.button("Create the command").click();
 
     assertThat(screen.page.locator("q-add-node pre").textContent())
-        .isEqualTo("quorate join " + token);
+        .isEqualTo("echo " + token + " | quorate join --token-file -");
     assertThat(requests).containsExactly("{\"role\":\"node\"}");
     assertThat(screen.shoot("join-command").axe()).isEmpty();
   }
