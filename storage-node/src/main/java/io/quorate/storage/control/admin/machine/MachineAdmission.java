@@ -56,8 +56,12 @@ record MachineAdmission(MachineRequest request, long lifetimeMs, CatalogTransact
         register(result);
       }
       case REGISTER_FIRST -> {
+        boolean isNew = registered().isEmpty() && !request.getAdopts();
         admitFirst();
         register(result);
+        if (isNew && keys().isAdmitted(claimed().getName())) {
+          keys().require();
+        }
       }
       case STATUS -> {
         result.setMachine(authenticate(AuditLog.NO_LINE));

@@ -30,7 +30,7 @@ public record MachineKeys(CatalogTransaction catalog) {
   }
 
   /**
-   * Ends the admission of certificates without a registered machine key, for good. Call it after
+   * Permanently ends the admission of certificates without a registered machine key. Call it after
    * the removals of the same transaction.
    *
    * @throws io.quorate.proto.error.QuorateException CONFLICT if that would shut out a machine, or a
@@ -54,6 +54,11 @@ public record MachineKeys(CatalogTransaction catalog) {
           "these nodes are not registered as machines: %s; run quorate join --adopt on each"
               .formatted(String.join(", ", unregistered)));
     }
+    require();
+  }
+
+  /** A new cluster has no server without a machine key, so it needs no checks. */
+  void require() {
     catalog.put(
         CatalogKeys.CLUSTER, catalog.cluster().toBuilder().setRequiresMachineKeys(true).build());
   }

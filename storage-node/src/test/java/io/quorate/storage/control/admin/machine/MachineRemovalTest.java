@@ -53,7 +53,8 @@ final class MachineRemovalTest {
             .setCreatedAtMs(1)
             .addRoles("admin")
             .build());
-    send(request(Action.REGISTER_FIRST, "h1", "k1"));
+    send(request(Action.REGISTER_FIRST, "h1", "k1").setAdopts(true));
+    send(request(Action.STATUS, "h1", "k1").setShowsKey(true));
     putNode("h1");
     for (String name : List.of("h2", "h3")) {
       join(request(Action.JOIN, name, "k" + name.charAt(1)), "");
@@ -188,6 +189,19 @@ final class MachineRemovalTest {
     remove("h4");
 
     assertThat(catalog.list(CatalogKeys.REMOVED_MACHINES, "", 10)).isEmpty();
+  }
+
+  @Test
+  void aNewClusterAdmitsOnlyMachineKeys() {
+    MapCatalog founded = new MapCatalog();
+    founded.put(CatalogKeys.CLUSTER, keys().catalog().cluster());
+    CatalogTransaction first = new CatalogTransaction(founded, MapCatalog.NOW_MS);
+
+    new MachineAdmission(request(Action.REGISTER_FIRST, "h1", "k1").build(), 1, first)
+        .decide(MachineChanged.newBuilder());
+
+    assertThat(first.cluster().getRequiresMachineKeys()).isTrue();
+    assertThat(keys().isNeededBy("by-hand")).as("in an adopted cluster").isFalse();
   }
 
   private MachineKeys keys() {
