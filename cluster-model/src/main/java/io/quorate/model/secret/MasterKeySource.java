@@ -57,6 +57,11 @@ public final class MasterKeySource {
     return new MasterKeySource("given", null, MasterKeys.parse(text));
   }
 
+  /** The keys of a node, which does not start without them. */
+  public MasterKeys require() {
+    return keys().orElseThrow(() -> new IllegalStateException("no master key is configured"));
+  }
+
   public synchronized Optional<MasterKeys> keys() {
     release(List.of());
     return Optional.ofNullable(keys);

@@ -34,7 +34,7 @@ public final class SigningKeyPlan {
   private SigningKeyPlan() {}
 
   /**
-   * The change that is needed now; empty when there is none.
+   * The change that is needed now; empty if none is.
    *
    * @param clonedAtMs if a key is older, the cluster's original has it too, and all are replaced
    */

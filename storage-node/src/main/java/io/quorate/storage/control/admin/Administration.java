@@ -131,7 +131,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case ROTATE_SIGNING_KEY ->
           answer.setSigningKey(
               SigningKeyRotation.apply(
-                  change.getRotateSigningKey(), catalog, masterKeys.keys().orElseThrow()));
+                  change.getRotateSigningKey(), catalog, masterKeys.require()));
       case SHARED_CA -> answer.setTenant(SharedCaChanges.apply(change.getSharedCa(), catalog));
       case PUT_ROLE -> answer.setRole(RoleChanges.put(change.getPutRole(), catalog));
       case DELETE_ROLE -> answer.setRole(RoleChanges.delete(change.getDeleteRole(), catalog));

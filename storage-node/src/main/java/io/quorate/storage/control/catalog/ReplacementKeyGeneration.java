@@ -32,7 +32,7 @@ public record ReplacementKeyGeneration(Executor worker, MasterKeySource masterKe
   }
 
   private CatalogChange withKey(CatalogChange change) {
-    SigningKeyRecord key = SigningKeys.generate(0, masterKeys.keys().orElseThrow());
+    SigningKeyRecord key = SigningKeys.generate(0, masterKeys.require());
     CatalogChange.Builder prepared = change.toBuilder();
     if (change.hasAdvanceJob()) {
       prepared.getAdvanceJobBuilder().getSecretsBuilder().setKey(key);

@@ -46,9 +46,7 @@ public final class SigningKeyGeneration implements CatalogService.Preparation {
   /** The decision sets the key's times. */
   private CatalogChange withKey(CatalogChange change) {
     CatalogChange.Builder prepared = change.toBuilder();
-    prepared
-        .getRotateSigningKeyBuilder()
-        .setKey(SigningKeys.generate(0, masterKeys.keys().orElseThrow()));
+    prepared.getRotateSigningKeyBuilder().setKey(SigningKeys.generate(0, masterKeys.require()));
     return prepared.build();
   }
 }

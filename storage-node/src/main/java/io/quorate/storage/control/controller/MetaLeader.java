@@ -342,7 +342,7 @@ public final class MetaLeader {
         nodes,
         config.get().metaMembers(),
         config.get().bootstrap(),
-        SigningKeys.generate(nowMs, config.get().cluster().masterKeys().keys().orElseThrow()),
+        SigningKeys.generate(nowMs, config.get().cluster().masterKeys().require()),
         nowMs);
   }
 }

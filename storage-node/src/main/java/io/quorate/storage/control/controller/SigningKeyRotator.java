@@ -48,7 +48,7 @@ final class SigningKeyRotator {
       return;
     }
     try {
-      SigningKeyPlan.plan(catalog, masterKeys.keys().orElseThrow(), time, clonedAtMs)
+      SigningKeyPlan.plan(catalog, masterKeys.require(), time, clonedAtMs)
           .ifPresent(change -> step.begin(meta.propose(change), "updating signing keys"));
     } catch (SealedException e) {
       LOG.error("signing keys are left as they are: {}", e.getMessage());

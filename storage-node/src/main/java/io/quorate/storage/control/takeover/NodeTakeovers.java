@@ -131,13 +131,13 @@ public final class NodeTakeovers {
             isStoreReadOnly,
             keyId -> isRetired(keyId, store)));
     ClusterFiles files = new ClusterFiles(store);
-    ServerHeartbeat heartbeat = new ServerHeartbeat(files, nowMs);
-    TakeoverWatch watch = new TakeoverWatch(files, fence, heartbeat);
+    LivenessResponder responder = new LivenessResponder(files, nowMs);
+    TakeoverWatch watch = new TakeoverWatch(files, fence, responder);
     ofStore =
         () ->
             Stream.concat(
                     watch.finding().stream(),
-                    heartbeat.finding().filter(_ -> beats(store)).stream())
+                    responder.finding().filter(_ -> beats(store)).stream())
                 .toList();
     var _ =
         firstCheck
@@ -149,7 +149,7 @@ public final class NodeTakeovers {
     new RepeatedTask("checking the backup store for a takeover", () -> poll(watch, store, groups))
         .start(threads, 0, Takeovers.POLL_INTERVAL.toMillis());
     new RepeatedTask(
-            "writing the heartbeat to the backup store", () -> beat(heartbeat, store, groups))
+            "writing the heartbeat to the backup store", () -> beat(responder, store, groups))
         .start(threads, 1_000, 1_000);
   }
 
@@ -169,7 +169,7 @@ public final class NodeTakeovers {
   }
 
   private boolean hasRecords(BackupStore store) {
-    return !store.location().isEmpty() && store.keys().isPresent() && !clusterId.get().isEmpty();
+    return !store.location().isEmpty() && !clusterId.get().isEmpty();
   }
 
   private void poll(TakeoverWatch watch, BackupStore store, Groups groups) {
@@ -192,13 +192,13 @@ public final class NodeTakeovers {
     return hasRecords(store) && !isStoreReadOnly && fence.refusal() == null;
   }
 
-  private void beat(ServerHeartbeat heartbeat, BackupStore store, Groups groups) {
+  private void beat(LivenessResponder responder, BackupStore store, Groups groups) {
     if (beats(store)) {
       CatalogView view = feed.tenants().view();
       boolean hasList =
           FormatLevel.FLEET.isActiveIn(view)
               && !view.getCluster().getBackupStore().getStoreId().isEmpty();
-      heartbeat.tick(groups.led(CatalogKeys.GROUP).filter(_ -> hasList), view);
+      responder.tick(groups.led(CatalogKeys.GROUP).filter(_ -> hasList), view);
     }
   }
 

@@ -37,7 +37,7 @@ final class SuccessorWatch {
     this.nanoTime = nanoTime;
   }
 
-  /** Fails unless a recent check has found that cluster silent, and begins one if there is none. */
+  /** Fails unless a recent check has found that cluster silent, and begins a check if none runs. */
   synchronized void requireStopped(String successor) {
     Future<Result> last = checks.get(successor);
     if (last != null && last.state() == Future.State.SUCCESS && isRecent(last.resultNow())) {

@@ -23,11 +23,11 @@ final class TakeoverWatch {
 
   private final ClusterFiles files;
   private final Fence fence;
-  private final ServerHeartbeat heartbeat;
+  private final LivenessResponder heartbeat;
   private volatile @Nullable String ignored;
   private boolean isFailing;
 
-  TakeoverWatch(ClusterFiles files, Fence fence, ServerHeartbeat heartbeat) {
+  TakeoverWatch(ClusterFiles files, Fence fence, LivenessResponder heartbeat) {
     this.heartbeat = heartbeat;
     this.files = files;
     this.fence = fence;

@@ -60,7 +60,7 @@ record Encryption(MasterKeySource keys) {
    */
   OutputStream encrypt(OutputStream file, String name, boolean needsMac) throws IOException {
     byte[] key = RandomBytes.of(KEY_BYTES);
-    byte[] sealed = keys.keys().orElseThrow().seal(sealName(name, needsMac), key);
+    byte[] sealed = keys.require().seal(sealName(name, needsMac), key);
     file.write(
         ByteBuffer.allocate(HEAD_BYTES)
             .putLong(needsMac ? MAGIC_WITH_MAC : MAGIC)

@@ -40,7 +40,7 @@ final class UserCertificates {
         .orElse(deleted.getCertificatesFromMs());
   }
 
-  /** Locks a user's certificates out for good. An evicted deletion applies to all names. */
+  /** Permanently revokes a user's certificates. An evicted deletion applies to all names. */
   static void deleted(Identity identity, UserRecord user) {
     revoke(identity, user.getUsername());
     if (!FormatLevels.isActive(FormatLevel.SAFE_DEFAULTS, identity.catalog())) {

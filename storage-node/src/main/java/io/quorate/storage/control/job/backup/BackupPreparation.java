@@ -118,7 +118,7 @@ public record BackupPreparation(
   private CatalogChange accept(CatalogChange change) {
     CatalogView view = feed.require();
     // The first file of the inventory would otherwise close the store with only this backup.
-    if (!view.getCluster().getBackupStore().getHasInventory() && store.keys().isPresent()) {
+    if (!view.getCluster().getBackupStore().getHasInventory()) {
       new InventoryWriter(store, InventoryKeeper.trust(view)).take();
     }
     new InventoryWriter(store, InventoryKeeper.trust(view))

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * idle cluster writes nothing. {@link #tick} is for one thread, which it blocks; the rest is
  * thread-safe.
  */
-final class ServerHeartbeat {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerHeartbeat.class);
+final class LivenessResponder {
+  private static final Logger LOG = LoggerFactory.getLogger(LivenessResponder.class);
 
   private final ClusterFiles files;
   private final LongSupplier nowMs;
@@ -45,7 +45,7 @@ final class ServerHeartbeat {
   private long retryNanos = System.nanoTime();
   private volatile @Nullable String failure;
 
-  ServerHeartbeat(ClusterFiles files, LongSupplier nowMs) {
+  LivenessResponder(ClusterFiles files, LongSupplier nowMs) {
     this.files = files;
     this.nowMs = nowMs;
   }
