@@ -198,6 +198,17 @@ tests:
               runbook: docs/operating/PERFORMANCE.md#a-replica-lags
   - interval: 1m
     input_series:
+      - {series: 'quorate_group_checkpoint_failing{group="g1", instance="n2"}', values: '1x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateCheckpointFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g1, instance: n2}
+            exp_annotations:
+              summary: 'The replica of g1 on n2 writes no checkpoints'
+              runbook: docs/operating/NODES.md#checkpoints-fail
+  - interval: 1m
+    input_series:
       - {series: 'quorate_disk_free_bytes{instance="n1"}', values: '10x20'}
       - {series: 'quorate_disk_total_bytes{instance="n1"}', values: '100x20'}
     alert_rule_test:

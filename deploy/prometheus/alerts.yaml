@@ -113,6 +113,13 @@ groups:
         annotations:
           summary: 'The replica of {{ $labels.group }} on {{ $labels.instance }} is far behind'
           runbook: docs/operating/PERFORMANCE.md#a-replica-lags
+      - alert: QuorateCheckpointFailing
+        expr: 'quorate_group_checkpoint_failing > 0'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The replica of {{ $labels.group }} on {{ $labels.instance }} writes no checkpoints'
+          runbook: docs/operating/NODES.md#checkpoints-fail
       - alert: QuorateDiskFillsUp
         expr: 'quorate_disk_free_bytes / quorate_disk_total_bytes < 0.15 or quorate_store_disk_free_bytes / quorate_store_disk_total_bytes < 0.15'
         for: 5m

@@ -255,6 +255,7 @@ final class ReplicaWiring implements ReplicaFactory {
     GroupStateMachine machine =
         GroupStateMachine.open(
             groupId, process.storeLocation.of(groupId), stores, snapshots, snapshotThread);
+    machine.watch(disk.ofStores());
     List<Member> members =
         voters.stream().map(nodeId -> new Member(nodeId, false, 0, 0, false)).toList();
     RaftReplica replica = openRaft(groupId, members, machine, home);
@@ -271,6 +272,7 @@ final class ReplicaWiring implements ReplicaFactory {
     group.readDiskOn(diskReads);
     if (!group.isMeta()) {
       group.limitDeletionsTo(() -> replicaDisks.spaceOf(groupId));
+      group.limitJobsTo(() -> replicaDisks.aboveReserveBytes(groupId));
       group.requestIds().limitByPeers(() -> replicaDisks.lacksRequestIdMemory(groupId));
     }
     machine.saver().failWhile(disk.data()::isExhausted);
@@ -326,8 +328,7 @@ final class ReplicaWiring implements ReplicaFactory {
     Runnable tick =
         () ->
             schedule.tick(
-                replicas.serving().map(Group::machine).toList(),
-                disk.stores().orElse(disk.data()).freeBytes());
+                replicas.serving().map(Group::machine).toList(), disk.ofStores().freeBytes());
     new RepeatedTask("writing checkpoints", tick)
         .start(checkpointThread, SAVING_CHECK_MS, SAVING_CHECK_MS);
   }
@@ -368,7 +369,7 @@ final class ReplicaWiring implements ReplicaFactory {
 
   @Override
   public boolean isDiskFull() {
-    return disk.getAsBoolean();
+    return disk.data().isExhausted() || disk.ofStores().isExhausted();
   }
 
   /** The node identity is changed last, so a deletion that a crash interrupts is repeated. */

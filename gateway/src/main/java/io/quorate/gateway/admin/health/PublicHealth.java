@@ -15,8 +15,9 @@ final class PublicHealth {
       Set.of(
           """
           apply_lagging catalog_stale certificate_ends_soon certificate_refused checksum_mismatch
-          clock_in_doubt clock_skew cluster_replaced cpu_starved data_directory_empty
-          data_directory_replaced data_lost disk_full disk_low duplicate_node few_nodes few_voters
+          checkpoint_failing clock_in_doubt clock_skew cluster_replaced cpu_starved
+          data_directory_empty data_directory_replaced data_lost disk_full disk_low duplicate_node
+          few_nodes few_voters
           frequent_elections link_broken log_blocked log_entry_damaged log_entry_missing
           log_missing log_truncated machine_removed member_calls members_differ no_leader no_quorum
           node_unreachable not_serving packet_loss peer_unreachable quorum_at_risk

@@ -1,5 +1,6 @@
 package io.quorate.storage.cluster.health;
 
+import io.quorate.storage.data.apply.saving.StoreDisk;
 import io.quorate.storage.data.group.DeletionSpace;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -19,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * again when free space exceeds the reserve by a quarter.
  *
  * <p>The reserve must hold what is written between two checks, so reading a stale state triggers a
- * check in the background. Thread-safe; only {@link #refresh} and {@link #isExhausted} block.
+ * check in the background. Thread-safe; only {@link #refresh} and the methods of {@link StoreDisk}
+ * block.
  */
-public final class DiskSpace implements BooleanSupplier {
+public final class DiskSpace implements BooleanSupplier, StoreDisk {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   private static final long MIN_RESERVE = 16L << 20;
   private static final long MAX_RESERVE = 512L << 20;
@@ -87,7 +89,15 @@ public final class DiskSpace implements BooleanSupplier {
     return spaceForDeletions(freeBytes, totalBytes, groups);
   }
 
-  /** Measures whether only the last quarter of the reserve is left, which no snapshot may take. */
+  @Override
+  public boolean isInReserve() {
+    if (getAsBoolean() || isNearlyFull()) {
+      refresh();
+    }
+    return freeBytes < reserveBytes();
+  }
+
+  @Override
   public boolean isExhausted() {
     refresh();
     return freeBytes < reserveBytes() / 4;

@@ -23,6 +23,11 @@ public record NodeDisks(DiskSpace data, Optional<DiskSpace> stores) implements B
         new DiskSpace(dataDir, executor), storeDir.map(path -> new DiskSpace(path, executor)));
   }
 
+  /** The one that has the stores. */
+  public DiskSpace ofStores() {
+    return stores.orElse(data);
+  }
+
   public void refresh() {
     data.refresh();
     stores.ifPresent(DiskSpace::refresh);
@@ -35,12 +40,12 @@ public record NodeDisks(DiskSpace data, Optional<DiskSpace> stores) implements B
   }
 
   public boolean isNearlyFull() {
-    return data.isNearlyFull() || stores.orElse(data).isNearlyFull();
+    return data.isNearlyFull() || ofStores().isNearlyFull();
   }
 
   /** The size that bounds the history, which is both in the stores and in their snapshots. */
   public long smallestTotalBytes() {
-    return Math.min(data.totalBytes(), stores.orElse(data).totalBytes());
+    return Math.min(data.totalBytes(), ofStores().totalBytes());
   }
 
   /** The one with less space to spare, by which other servers plan deletions and moves. */

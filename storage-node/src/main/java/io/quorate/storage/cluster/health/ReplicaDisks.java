@@ -131,6 +131,15 @@ public final class ReplicaDisks {
             && group.quorumBytes() < Math.max(0, group.ownFreeBytes() - disk.data().freeBytes()));
   }
 
+  /** What the fullest disk of a group's running replicas has above its reserve; can be negative. */
+  public long aboveReserveBytes(String groupId) {
+    DiskSpace own = disk.tightest();
+    return reports.values().stream()
+        .filter(report -> report.groups().contains(groupId))
+        .mapToLong(Report::aboveReserveBytes)
+        .reduce(own.freeBytes() - DiskSpace.reserveBytes(own.totalBytes()), Math::min);
+  }
+
   /** Whether another replica of a group has no memory for the request ids of busy tenants. */
   public boolean lacksRequestIdMemory(String groupId) {
     Measured group = measured.get(groupId);

@@ -11,6 +11,7 @@ import io.quorate.storage.data.apply.saving.SnapshotFiles;
 import io.quorate.storage.data.apply.saving.StateLoader;
 import io.quorate.storage.data.apply.saving.StateSaver;
 import io.quorate.storage.data.apply.saving.StoreDirectories;
+import io.quorate.storage.data.apply.saving.StoreDisk;
 import io.quorate.storage.data.apply.saving.StoreOpener;
 import io.quorate.storage.data.apply.saving.StoreOwner;
 import io.quorate.storage.data.apply.saving.StoreUpkeep;
@@ -78,6 +79,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
   private volatile @Nullable Preloader preloader;
+  private volatile StoreDisk disk = StoreDisk.UNLIMITED;
 
   // Guarded by leadershipLock, which is also held while notifying the listener.
   private @Nullable Leadership leadership;
@@ -150,6 +152,16 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** Makes the keys of each entry be read from disk in parallel while the store is cold. */
   public void preloadOn(DiskReads disk) {
     preloader = new Preloader(this::view, disk);
+  }
+
+  /** Paces the application of entries and the loading of snapshots by a disk's free space. */
+  public void watch(StoreDisk ofStore) {
+    disk = ofStore;
+    opener.watch(ofStore);
+  }
+
+  public StoreDisk disk() {
+    return disk;
   }
 
   /** See {@link MvccStore#isCold}; for any thread. */
@@ -335,6 +347,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         applyEntry(run, answers);
         if (deletions().discards() > discards) {
           dropHistory();
+        } else if (disk.isInReserve() && checkpoints.backlog().mayHaveGarbage()) {
+          publish();
+          reclaimSpace();
         }
         entryBytes += run.entry().length;
       }
@@ -356,7 +371,16 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       saver.stopKeepingChanges();
     }
     publish();
-    checkpoints.freeSpace();
+    if (checkpoints.backlog().freedBytes() > 0) {
+      reclaimSpace();
+    }
+  }
+
+  private void reclaimSpace() {
+    checkpoints.betweenEntries(upkeep::collectGarbage);
+    if (failure != null) {
+      throw new IllegalStateException("the store failed while it reclaimed space", failure);
+    }
   }
 
   private record Answer(AppliedProposal proposal, List<CommandResult> results) {}
@@ -557,8 +581,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Closes the store, with a last checkpoint unless the replica failed. Call it after closing the
-   * Raft replica. Waits for readers.
+   * Closes the store with a last checkpoint, or deletes it if it has failed. Call it after closing
+   * the Raft replica. Waits for readers.
    */
   @Override
   public void close() {
@@ -585,7 +609,12 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         checkpoints.beforeClose(handle);
       }
     } finally {
-      opener.close(handle);
+      if (failure == null || failure instanceof DivergenceException) {
+        opener.close(handle);
+      } else {
+        // Without its checkpoint the store is useless, and a rebuild may need its space.
+        opener.discard(handle);
+      }
     }
   }
 }

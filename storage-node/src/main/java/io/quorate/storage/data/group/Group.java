@@ -38,6 +38,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +76,7 @@ public final class Group implements AutoCloseable {
   private volatile @Nullable Coordinator coordinator;
   private volatile Admission admission = Admission.FREE;
   private volatile Supplier<Outcome.@Nullable Refused> fence = () -> null;
+  private volatile LongSupplier spaceForJobs = () -> Long.MAX_VALUE;
   private volatile boolean marksTime;
   private volatile boolean hasEnded;
   private final AtomicBoolean isMarking = new AtomicBoolean();
@@ -492,6 +494,15 @@ public final class Group implements AutoCloseable {
    */
   public void limitDeletionsTo(Supplier<DeletionSpace> space) {
     deletions.measureBy(space);
+  }
+
+  /** Sets the bytes that every replica can store without its reserve; it must not block. */
+  public void limitJobsTo(LongSupplier bytes) {
+    spaceForJobs = bytes;
+  }
+
+  public long spaceForJobs() {
+    return spaceForJobs.getAsLong();
   }
 
   public RequestIdAdmission requestIds() {

@@ -33,7 +33,10 @@ final class Proposer {
   /** An entry is pipelined only when it is at least 1/WORTHWHILE_PART full. */
   private static final int WORTHWHILE_PART = 8;
 
-  /** In a shared group, the most work in an entry, and in flight before a further entry. */
+  /**
+   * In a shared group, the most work in an entry, and in flight before a further entry. It also
+   * bounds an entry on a nearly full disk, since replicas reclaim space only between entries.
+   */
   private static final long SHARED_WORK = 2L * Work.TURN;
 
   private final RaftReplica replica;
@@ -180,7 +183,8 @@ final class Proposer {
     entries++;
     unproposed++;
     pipeline.sent();
-    List<QueuedCommands> batch = queue.take(work.isShared() ? SHARED_WORK : Long.MAX_VALUE);
+    List<QueuedCommands> batch =
+        queue.take(work.isShared() || isLimited ? SHARED_WORK : Long.MAX_VALUE);
     workInFlight += workOf(batch);
     LimitDeletions limit = deletions.limitOf(batch);
     isLimited = limit.limits();

@@ -9,6 +9,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,6 +29,9 @@ record WriteService(
   private static final String DISK_FULL = "disk full";
   private static final String NO_MEMORY_FOR_LEASES =
       "the node has no memory for more leases; retry after some have ended";
+
+  /** Each deletion of a frame can copy a leaf, and the reserve must hold those copies. */
+  private static final int MAX_KEYS_ON_FULL_DISK = 256;
 
   /** The heap that a lease takes in the lease table. */
   private static final int LEASE_BYTES = 160;
@@ -111,7 +115,14 @@ record WriteService(
       Admission admission, boolean isOfJob) {
     Admission rules = isOfJob ? Admission.FREE : admission;
     boolean isDiskFull = diskFull.getAsBoolean();
+    AtomicInteger keys = new AtomicInteger();
     return operation -> {
+      if (isDiskFull
+          && operation.mayDelete()
+          && keys.getAndAdd(keysOf(operation)) >= MAX_KEYS_ON_FULL_DISK) {
+        return new Outcome.Refused(
+            ErrorCode.OVERLOADED, DISK_FULL + ": too many deletions at once; retry");
+      }
       if (isOfJob) {
         work.load().countBackground(operation.tenantId());
       } else {
@@ -147,6 +158,11 @@ record WriteService(
     return grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false)
         ? new Outcome.Refused(ErrorCode.OVERLOADED)
         : rules.refusalOfWrite(groupId, operation, machine);
+  }
+
+  /** The keys of a range are adjacent, so they count as one. */
+  private static int keysOf(Operation deletion) {
+    return deletion.plain() instanceof Operation.OfTxn txn ? (int) txn.txn().steps().count() : 1;
   }
 
   private static boolean grantsLease(Operation operation) {

@@ -29,9 +29,6 @@ public final class CheckpointSchedule {
   /** The pause after a failure, which doubles up to {@link #MAX_AGE_MS}. */
   static final long RETRY_MS = 1_000;
 
-  /** Less space is not worth a checkpoint of its own. */
-  private static final long LEAST_FREED_BYTES = 1 << 20;
-
   /**
    * Garbage is cleaned only after a checkpoint, and a replay's byte stands for four in files. So on
    * a nearly full disk, this lets new files take a quarter of the free space.
@@ -84,7 +81,7 @@ public final class CheckpointSchedule {
           replayBytes() > 0
               && (isOverLimit || nowMs - changedMs >= IDLE_MS || restedMs >= MAX_AGE_MS);
       boolean freesSpace =
-          backlog.freedBytes() >= LEAST_FREED_BYTES
+          backlog.freedBytes() >= Backlog.LEAST_FREED_BYTES
               && (restedMs >= IDLE_MS || backlog.freedBytes() > usableBytes / FREE_TO_REPLAY_BYTES);
       return freesSpace
           || (usableBytes >= LEAST_USABLE_BYTES && (savesEntries || backlog.isFirst()));

@@ -51,6 +51,10 @@ public final class GroupMetrics implements AutoCloseable {
         "Bytes of applied log entries that are in no checkpoint yet. Large values count at about a sixteenth of their size",
         g -> g.machine().checkpoints().unsavedLogBytes());
     gauge(
+        "quorate_group_checkpoint_failing",
+        "1 while the replica's checkpoints fail, else 0",
+        g -> g.machine().checkpoints().failure().isPresent() ? 1 : 0);
+    gauge(
         "quorate_group_history_hold_seconds",
         "Age of the oldest hold that a job or the archive has on the history. The limit is a day",
         g -> g.historyHolds().oldestMs() / 1e3);

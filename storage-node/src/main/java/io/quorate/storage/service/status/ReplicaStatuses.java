@@ -102,6 +102,11 @@ final class ReplicaStatuses {
     if (group.replica().isStalled()) {
       into.addFindings(stalled(group.groupId()));
     }
+    group
+        .machine()
+        .checkpoints()
+        .failure()
+        .ifPresent(error -> into.addFindings(checkpointFailing(group.groupId(), error)));
     if (group.machine().failure() != null) {
       into.setRole("failed");
     }
@@ -147,6 +152,16 @@ final class ReplicaStatuses {
             + " hears from its leader, but has applied no entry for a minute or more",
         "Check this node's disk and log, and restart the node. If the replica stalls again, copy it"
             + " from the other replicas with quorate cluster repair.");
+  }
+
+  private static Finding checkpointFailing(String groupId, String error) {
+    return Findings.error(
+        "checkpoint_failing",
+        "the replica of "
+            + groupId
+            + " can't write checkpoints, so its store and its log grow: "
+            + error,
+        "Check the disk, and the permissions of the store's directory. The node keeps retrying.");
   }
 
   private static long verifiedRevision(@Nullable Checkpoint last) {

@@ -1,6 +1,5 @@
 package io.quorate.storage.data.apply.saving;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.PendingCheckpoint;
@@ -12,8 +11,10 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ public final class CheckpointWriter {
 
   private static final int PATIENT_ATTEMPTS = 60;
   private static final long LOG_POLL_MS = 2;
+  private static final int REPORTED_FAILURES = 3;
 
   /** A put can copy a leaf of many times its size, which a replay must then read from disk. */
   private static final int FILE_BYTES_PER_LOG_BYTE = 4;
@@ -50,6 +52,11 @@ public final class CheckpointWriter {
   /** Held from the freeze of a checkpoint to its end. */
   private final ReentrantLock writing = new ReentrantLock();
 
+  /** In a row. */
+  private final AtomicInteger failures = new AtomicInteger();
+
+  private volatile String lastError = "";
+
   /** Null for a store that runs without Raft. */
   private volatile @Nullable LogEntries log;
 
@@ -62,6 +69,14 @@ public final class CheckpointWriter {
    */
   public record Backlog(long replayBytes, long freedBytes, boolean isFirst) {
     public static final Backlog NONE = new Backlog(0, 0, false);
+
+    /** Less space is not worth a checkpoint of its own. */
+    public static final long LEAST_FREED_BYTES = 1 << 20;
+
+    /** The first write to a leaf after a checkpoint leaves the leaf's old copy behind. */
+    public boolean mayHaveGarbage() {
+      return replayBytes * FILE_BYTES_PER_LOG_BYTE + freedBytes >= LEAST_FREED_BYTES;
+    }
   }
 
   public CheckpointWriter(String groupId, StoreOwner owner, StoreOpener opener) {
@@ -193,10 +208,15 @@ public final class CheckpointWriter {
     writing.lock();
     try {
       write(handle, () -> owner.requireInUse(handle));
+      failures.set(0);
+    } catch (BusyException e) {
+      throw e;
+    } catch (IOException e) {
+      throw counted(e);
     } catch (CancellationException e) {
       throw new IOException("the store is closed", e);
     } catch (UncheckedIOException e) {
-      throw e.getCause();
+      throw counted(Objects.requireNonNull(e.getCause()));
     } catch (StoreFailedException e) {
       owner.fail(e);
       throw new IOException(e.getMessage(), e);
@@ -206,36 +226,35 @@ public final class CheckpointWriter {
     }
   }
 
-  /** Writes a checkpoint unless the last one has reached a position. A failure is only logged. */
-  void catchUpWith(Position position) {
-    if (savedPosition(owner.handle().store()).appliedIndex() < position.appliedIndex()) {
-      tryCheckpoint();
-    }
+  private IOException counted(IOException error) {
+    lastError = error.toString();
+    failures.incrementAndGet();
+    return error;
   }
 
-  private void tryCheckpoint() {
-    try {
-      checkpoint();
-    } catch (IOException e) {
-      LOG.warn("no checkpoint written group={} error={}", groupId, e.getMessage());
+  /** Writes a checkpoint unless the last one has reached a position. */
+  void catchUpWith(Position position) throws IOException {
+    if (savedPosition(owner.handle().store()).appliedIndex() < position.appliedIndex()) {
+      retryWhileBusy(this::checkpoint);
     }
   }
 
   /**
-   * Deletes the files that only the last checkpoint needs. For the apply thread, right after it has
-   * published.
+   * Runs work that writes checkpoints within a run of entries, right after the apply thread has
+   * published. It interrupts the run, because a checkpoint takes its locks in the other order.
    */
-  public void freeSpace() {
-    // Another thread that waits for this run gives up its checkpoint within that time.
-    if (backlog().freedBytes() > 0
-        && Uninterruptibles.tryLockUninterruptibly(
-            writing, 2 * MAX_WAIT_MS, TimeUnit.MILLISECONDS)) {
-      try {
-        tryCheckpoint();
-      } finally {
-        writing.unlock();
-      }
+  public void betweenEntries(Runnable work) {
+    applying.unlock();
+    try {
+      work.run();
+    } finally {
+      applying.lock();
     }
+  }
+
+  /** Why the last checkpoints have failed; empty after a success, and after only a few attempts. */
+  public Optional<String> failure() {
+    return Optional.of(lastError).filter(_ -> failures.get() >= REPORTED_FAILURES);
   }
 
   /** Saves the changes of a sound store that nobody uses any more. */

@@ -1,10 +1,13 @@
 package io.quorate.storage.data.apply.saving;
 
+import com.google.common.collect.Iterators;
 import io.quorate.storage.data.mvcc.MvccStore.KeySink;
+import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.AbstractList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -24,6 +27,25 @@ final class SpaceCheck implements KeySink {
     this.isDiskExhausted = isDiskExhausted;
   }
 
+  /** Checks in the same way while a store is loaded from rows. */
+  static Iterator<Row> of(Iterator<Row> rows, BooleanSupplier isDiskExhausted) {
+    SpaceCheck check = new SpaceCheck((_, _) -> true, isDiskExhausted);
+    return Iterators.transform(
+        rows,
+        row -> {
+          row.versions().forEach(version -> check.count(row.key(), version));
+          return row;
+        });
+  }
+
+  private void count(byte[] key, Version version) {
+    uncheckedBytes += key.length + version.value().length;
+    if (uncheckedBytes >= STEP_BYTES) {
+      uncheckedBytes = 0;
+      require(isDiskExhausted);
+    }
+  }
+
   static void require(BooleanSupplier isDiskExhausted) {
     if (isDiskExhausted.getAsBoolean()) {
       throw new UncheckedIOException(new IOException("disk full; free some space and retry"));
@@ -39,11 +61,7 @@ final class SpaceCheck implements KeySink {
           @Override
           public Version get(int index) {
             Version version = versions.get(index);
-            uncheckedBytes += key.length + version.value().length;
-            if (uncheckedBytes >= STEP_BYTES) {
-              uncheckedBytes = 0;
-              require(isDiskExhausted);
-            }
+            count(key, version);
             return version;
           }
 

@@ -176,13 +176,11 @@ public final class StateSaver {
 
   private void complete(PendingSnapshot snapshot, Path directory, SnapshotDone done) {
     try {
-      lock.lock();
       try {
-        write(snapshot, directory);
+        // The log is about to be truncated, and a store that is behind it would have to be rebuilt.
+        checkpoints.catchUpWith(snapshot.position());
+        writeAlone(snapshot, directory);
       } finally {
-        // Also after a failure: a replica that needs a full snapshot must not hoard its history.
-        keepChanges(snapshot.handle().store());
-        lock.unlock();
         release(snapshot);
       }
     } catch (Throwable e) {
@@ -191,11 +189,17 @@ public final class StateSaver {
       done.failed(e);
       return;
     }
-    // The log is about to be truncated, and a store that is behind it would have to be rebuilt.
+    done.succeeded();
+  }
+
+  private void writeAlone(PendingSnapshot snapshot, Path directory) {
+    lock.lock();
     try {
-      checkpoints.catchUpWith(snapshot.position());
+      write(snapshot, directory);
     } finally {
-      done.succeeded();
+      // Also after a failure: a replica that needs a full snapshot must not hoard its history.
+      keepChanges(snapshot.handle().store());
+      lock.unlock();
     }
   }
 

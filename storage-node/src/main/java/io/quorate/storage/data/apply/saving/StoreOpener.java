@@ -30,6 +30,7 @@ public final class StoreOpener {
   private final StoreDirectories directories;
   private final ToLongFunction<Path> usableBytes;
   private volatile @Nullable Path earlierFormat;
+  private volatile StoreDisk disk = StoreDisk.UNLIMITED;
 
   public StoreOpener(MvccStores stores, StoreDirectories directories) {
     this(stores, directories, directory -> directory.toFile().getUsableSpace());
@@ -112,6 +113,11 @@ public final class StoreOpener {
     }
   }
 
+  /** Makes a load fail before it takes the last of a disk from the other replicas. */
+  public void watch(StoreDisk ofStore) {
+    disk = ofStore;
+  }
+
   /** Makes an empty store in a directory of its own. */
   StoreHandle empty() {
     return create(directories.next());
@@ -124,7 +130,8 @@ public final class StoreOpener {
 
   /** Builds a store from an open snapshot in a directory of its own. */
   StoreHandle load(SnapshotFiles.Contents contents) {
-    VerifyingRows rows = new VerifyingRows(contents.position(), contents.rows());
+    VerifyingRows rows =
+        new VerifyingRows(contents.position(), SpaceCheck.of(contents.rows(), disk::isExhausted));
     Path directory = directories.next();
     StoreDirectories.create(directory);
 
@@ -147,7 +154,7 @@ public final class StoreOpener {
     }
   }
 
-  /** Closes a store that another one replaced, and removes its files. */
+  /** Closes a store that was replaced or has failed, and removes its files. */
   public void discard(StoreHandle replaced) {
     replaced.store().close();
     delete(replaced.directory());

@@ -23,6 +23,9 @@ public record StoreUpkeep(
     String groupId, StoreOwner owner, CheckpointWriter checkpoints, Executor background) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
 
+  /** Bounds the time for which the apply thread waits. */
+  private static final int MAX_COLLECTION_ROUNDS = 16;
+
   /** The highest compact revision of the group or of one of its tenants; 0 when it is not open. */
   public long highestCompactRevision() {
     return measure(store -> store.compactRevisions().highest());
@@ -87,6 +90,22 @@ public record StoreUpkeep(
       owner.fail(e);
     } finally {
       handle.release();
+    }
+  }
+
+  /**
+   * Writes checkpoints and cleans in turn, until that frees nothing more. Each round copies only
+   * what fits beside the segments that the next checkpoint deletes.
+   */
+  public void collectGarbage() {
+    try {
+      int rounds = 0;
+      do {
+        checkpoints.checkpoint();
+        clean();
+      } while (++rounds < MAX_COLLECTION_ROUNDS && checkpoints.backlog().freedBytes() > 0);
+    } catch (IOException e) {
+      LOG.warn("garbage not collected group={} error={}", groupId, e.toString());
     }
   }
 

@@ -94,7 +94,7 @@ public final class MapDbStores implements MvccStores {
     manifest.segments().forEach(one -> listed.add(Segment.path(directory, one.number())));
     manifest.history().forEach(one -> listed.add(History.path(directory, one.number())));
     deleteOthers(directory, listed);
-    CurrentTree tree = TreeFiles.open(RecordStore.open(directory, segments, manifest));
+    CurrentTree tree = TreeFiles.open(RecordStore.open(directory, policyFor(directory), manifest));
     History history;
     try {
       history = History.open(directory, sealing, manifest.history());
@@ -146,7 +146,7 @@ public final class MapDbStores implements MvccStores {
   public MvccStore create(Path directory) {
     try {
       clear(directory);
-      CurrentTree tree = TreeFiles.create(RecordStore.create(directory, segments));
+      CurrentTree tree = TreeFiles.create(RecordStore.create(directory, policyFor(directory)));
       return store(directory, Position.EMPTY, tree, History.create(directory, sealing), null);
     } catch (UncheckedIOException | IOException | InternalError e) {
       throw new StoreFailedException("can't create " + directory.getFileName(), e);
@@ -160,7 +160,8 @@ public final class MapDbStores implements MvccStores {
       History history = History.create(directory, sealing);
       try {
         HistoryLoader past = new HistoryLoader(history, position);
-        CurrentTree tree = TreeFiles.load(RecordStore.create(directory, segments), rows, past::add);
+        CurrentTree tree =
+            TreeFiles.load(RecordStore.create(directory, policyFor(directory)), rows, past::add);
         try {
           past.finish();
           history.seal();
@@ -178,6 +179,10 @@ public final class MapDbStores implements MvccStores {
       // InternalError: a full disk cannot back a page of a mapped file.
       throw new StoreFailedException("can't load " + directory.getFileName(), e);
     }
+  }
+
+  private SegmentPolicy policyFor(Path directory) {
+    return segments.onDiskOf(directory.toFile().getTotalSpace());
   }
 
   private static void clear(Path directory) throws IOException {

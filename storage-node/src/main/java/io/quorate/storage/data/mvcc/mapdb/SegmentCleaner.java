@@ -1,7 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import java.io.IOException;
-import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.mapdb.DataInput2;
@@ -12,8 +11,6 @@ import org.mapdb.StoreBinaryGetLong;
  * record keeps its checksum, so a copy hides no damage. For one thread, which it blocks.
  */
 final class SegmentCleaner implements StoreBinaryGetLong {
-  /** The zeros that a new segment may claim, its list, and a manifest. */
-  private static final long SPARE_BYTES = 1 << 20;
 
   private final RecordStore records;
   private final LongSupplier usableBytes;
@@ -32,23 +29,24 @@ final class SegmentCleaner implements StoreBinaryGetLong {
     this.pace = pace;
   }
 
-  /** Cleans what the {@link SegmentPolicy} selects, until so many bytes were copied. */
+  /**
+   * Cleans what the {@link SegmentPolicy} selects, until so many bytes were copied. Only the next
+   * checkpoint frees space, so it also stops at half of the free space.
+   */
   void clean(long maxBytes) throws IOException {
+    long usable = usableBytes.getAsLong();
     for (long copied = 0; copied < maxBytes; ) {
-      Optional<Segment> victim = records.victim(usableBytes.getAsLong());
-      if (victim.isEmpty() || !hasSpaceFor(victim.get())) {
+      Segment victim = records.victim(usableBytes.getAsLong()).orElse(null);
+      if (victim == null || (copied > 0 && copied + records.liveBytes(victim) > usable / 2)) {
         return;
       }
-      copied += records.liveBytes(victim.get());
-      empty(victim.get());
+      copied += records.liveBytes(victim);
+      empty(victim);
     }
   }
 
-  /**
-   * Requires more than the space of the copy: a write that finds the disk full stops the replica.
-   */
   boolean hasSpaceFor(Segment segment) {
-    return usableBytes.getAsLong() >= records.liveBytes(segment) * 5 / 4 + SPARE_BYTES;
+    return usableBytes.getAsLong() >= SegmentPolicy.bytesToClean(records.liveBytes(segment));
   }
 
   /** Leaves a frozen segment without live records. */

@@ -24,8 +24,28 @@ record SegmentPolicy(int segmentBytes, long slackBytes) {
   /** Each checkpoint ends a segment, so a quiet group collects small ones. */
   private static final int SMALL_SEGMENTS = 32;
 
+  /** A disk's reserve, which is a twentieth of it, then holds eight segments. */
+  private static final int SEGMENTS_PER_DISK = 160;
+
+  private static final int LEAST_SEGMENT_BYTES = 2 << 20;
+
+  /** The zeros that a new segment may claim, its list, and a manifest. */
+  private static final long SPARE_BYTES = 1 << 20;
+
+  /** This policy with segments so small that the disk's reserve suffices to clean them. */
+  SegmentPolicy onDiskOf(long totalBytes) {
+    int bytes =
+        (int) Math.min(segmentBytes, Math.max(LEAST_SEGMENT_BYTES, totalBytes / SEGMENTS_PER_DISK));
+    return bytes == segmentBytes ? this : new SegmentPolicy(bytes, Math.min(slackBytes, bytes / 2));
+  }
+
+  /** More than the space of the copy: a write that finds the disk full stops the replica. */
+  static long bytesToClean(long liveBytes) {
+    return liveBytes * 5 / 4 + SPARE_BYTES;
+  }
+
   /**
-   * The segment to clean next, of those that have live records.
+   * The segment to clean next, of those that have live records and whose copy fits.
    *
    * @param usableBytes the free space of their disk
    */
@@ -39,7 +59,9 @@ record SegmentPolicy(int segmentBytes, long slackBytes) {
     long tolerated = Math.min(liveBytes / LIVE_TO_GARBAGE, usableBytes / FREE_TO_GARBAGE);
     double most = 1 + (double) tolerated / Math.max(1, liveBytes);
     // The cleaner's own output is not synced yet, so one run never copies a record twice.
-    var synced = segments.stream().filter(Segment::isSynced);
+    var synced =
+        segments.stream()
+            .filter(one -> one.isSynced() && bytesToClean(one.liveBytes) <= usableBytes);
     if (slotBytes - liveBytes > tolerated + slackBytes) {
       return synced
           .filter(segment -> segment.slotBytes() > most * segment.liveBytes)
