@@ -371,7 +371,10 @@ export class BackupsPage extends Page {
       ['Kind', (backup) => backupKind(backup, this.restores)],
       [
         'Size',
-        (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`,
+        (backup) =>
+          backup.parts.length === 0
+            ? html`<small class="sub">Part of the cluster's backup</small>`
+            : html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`,
         'num',
       ],
       ['Tested', (backup) => testResult(backup, this.restores, this.status)],
@@ -390,11 +393,16 @@ export class BackupsPage extends Page {
     });
     const mayRestore = this.session.mayAdminister() || this.session.mayOwn();
     if (!this.session.maySnapshot() && !this.session.mayOwn()) return nothing;
-    return rowMenu(backup.backup_id, [
+    const restores = [
       ...(mayRestore && !backup.group
         ? [{ label: 'Restore…', choose: () => this.restore(backup, restoreAction) }]
         : []),
       ...(mayRestore ? [{ label: 'Restore in place…', choose: () => this.restore(backup, restoreInPlaceAction) }] : []),
+    ];
+    // An owner can only restore their tenant's part of the cluster's backup.
+    if (backup.parts.length === 0) return rowMenu(backup.backup_id, restores);
+    return rowMenu(backup.backup_id, [
+      ...restores,
       { label: 'Download…', choose: () => this.openTransfer(backup) },
       item('verify', 'Verify'),
       item('try', 'Test'),

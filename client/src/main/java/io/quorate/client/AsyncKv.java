@@ -210,8 +210,18 @@ public final class AsyncKv {
 
   /** Deletes every key with the prefix, as {@link Kv#deletePrefix} does. */
   public CompletableFuture<Long> deletePrefix(byte[] prefix) {
+    return deletePrefix(prefix, "");
+  }
+
+  /** Deletes every key with the prefix, as {@link Kv#deletePrefixOnline} does. */
+  public CompletableFuture<Long> deletePrefixOnline(byte[] prefix) {
+    return deletePrefix(prefix, "&online=true");
+  }
+
+  private CompletableFuture<Long> deletePrefix(byte[] prefix, String options) {
     String encoded = PercentEncoding.query(prefix);
-    HttpCall call = HttpCall.delete(ROOT + "?prefix=" + encoded + "&confirm=" + encoded).once();
+    HttpCall call =
+        HttpCall.delete(ROOT + "?prefix=" + encoded + "&confirm=" + encoded + options).once();
     return transport.send(
         call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
   }

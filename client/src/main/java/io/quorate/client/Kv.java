@@ -223,11 +223,16 @@ public final class Kv {
   }
 
   /**
-   * Deletes every key with the prefix, and returns their number. It works in steps, each of which
-   * is atomic within one shard.
+   * Deletes every key with the prefix in one step, and returns their number. For more than 25,000
+   * keys or 8 MiB, the tenant is paused meanwhile.
    */
   public long deletePrefix(byte[] prefix) {
     return Blocking.write(async.deletePrefix(prefix));
+  }
+
+  /** As {@link #deletePrefix(byte[])}, but in small steps, and without a pause. */
+  public long deletePrefixOnline(byte[] prefix) {
+    return Blocking.write(async.deletePrefixOnline(prefix));
   }
 
   /**

@@ -15,13 +15,16 @@ import java.time.Instant;
 
 /** Writes a backup's tenant as a snapshot of etcd. It sorts the keys in a temporary file. */
 record BackupSnapshot(StoredBackups stored, String backupId, String tenant, Shell shell) {
-  /** A backup has no leases. This lets a holder that is still alive renew its lease. */
+  /**
+   * For an old backup, which has no leases. This lets a holder that is still alive renew its lease.
+   */
   static final int LEASE_SECONDS = 60;
 
   /** Writes the file, and returns its number of keys. */
   long writeTo(OutputStream out) throws IOException {
     try (ScratchFiles scratch = new ScratchFiles(shell)) {
       SnapshotPlan plan = new SnapshotPlan(LEASE_SECONDS);
+      stored.leases(backupId, tenant).forEach(plan::add);
       EntrySpool spool = scratch.spool(Entry::modRevision);
       stored.forEachKey(
           backupId,

@@ -22,8 +22,9 @@ final class BackupTables {
     return Table.of(BackupInfo.class)
         .text("BACKUP", BackupInfo::backupId)
         .text("OF", backup -> backup.group() == null ? backup.tenant() : backup.group())
-        .number("KEYS", BackupInfo::keys)
-        .text("SIZE", backup -> Units.bytes(backup.sizeBytes()))
+        // A tenant's part of the cluster's backup has no files and no sizes.
+        .number("KEYS", backup -> backup.parts().isEmpty() ? null : backup.keys())
+        .text("SIZE", backup -> backup.parts().isEmpty() ? null : Units.bytes(backup.sizeBytes()))
         .text("CREATED", BackupInfo::createdAt);
   }
 

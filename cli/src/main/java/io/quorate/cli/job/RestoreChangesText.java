@@ -28,7 +28,7 @@ public final class RestoreChangesText {
                 changes.undeleted(),
                 changes.overwritten(),
                 changes.deleted(),
-                skipped(changes, "to skip because of a lease"));
+                skipped(changes, "to skip because the backup lacks their lease"));
     return names(comparison.selectors().isEmpty() ? "" : "Keys:\n", comparison.keys(), all)
         + (incomplete == null
             ? counts

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
     header = "Delete a key, or all keys with a prefix.",
     description = {
       "Deleting by prefix counts the keys by folder and asks for confirmation, which --yes skips.",
-      "It then prints the command that undoes it. Exit code 3: the key does not exist."
+      "It deletes all of them or none, and prints the command that undoes it. Exit code 3: the key",
+      "does not exist."
     },
     footer = {
       "  quorate kv delete greeting",
@@ -58,6 +59,12 @@ final class DeleteCommand extends ResultCommand {
 
   @Option(names = "--dry-run", description = "Count the keys without deleting them.")
   boolean dryRun;
+
+  @Option(
+      names = "--online",
+      description =
+          "Delete a prefix in small steps, so that even a large one does not pause the tenant.")
+  boolean online;
 
   /** Either a key or a prefix. */
   static final class Target {
@@ -144,7 +151,7 @@ final class DeleteCommand extends ResultCommand {
                             connection.arguments())));
     long count;
     try {
-      count = kv.deletePrefix(bytes);
+      count = online ? kv.deletePrefixOnline(bytes) : kv.deletePrefix(bytes);
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.PERMISSION_DENIED) {
         showUndo.run();

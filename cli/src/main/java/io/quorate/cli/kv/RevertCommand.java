@@ -10,6 +10,7 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.diff.UndoState;
 import io.quorate.cli.job.JobWait;
 import io.quorate.cli.job.WaitOption;
+import io.quorate.cli.restore.PauseOptions;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.JobInfo;
@@ -46,8 +47,9 @@ import picocli.CommandLine.Option;
     description = {
       "Needs no backup. It reaches back as far as the history (default: 10 minutes), and under a",
       "version rule as far as the kept versions. The cluster runs it as a job, which continues if",
-      "this command is interrupted. It skips keys that a client writes or deletes meanwhile, keys",
-      "that have a lease now, such as locks, and keys whose old version had a TTL or a lease.",
+      "this command is interrupted. Clients see all of its changes at once, or none. Keys get their",
+      "earlier deadline or lease, and locks are left alone. Exit code 6: it had to skip keys, such as",
+      "those that a client has written meanwhile, and lists them.",
       "An empty prefix means all keys."
     },
     footer = {
@@ -92,15 +94,11 @@ final class RevertCommand extends ResultCommand {
           "Skip keys whose earlier state the kept versions don't show, instead of failing.")
   boolean skipUndecided;
 
-  @Option(
-      names = "--online",
-      description =
-          "Don't pause a tenant of etcd's API. Its clients then see the keys change one by one.")
-  boolean online;
+  @Mixin PauseOptions pause = new PauseOptions();
 
   @Option(
       names = "--fail-on-skip",
-      description = "Exit with 6 if any key was skipped; the other keys are still reverted.")
+      description = "Exit with 6 for skipped keys also with --dry-run and --skip-undecided.")
   boolean failOnSkip;
 
   @Option(names = "--dry-run", description = "List and count the keys without changing them.")
@@ -232,7 +230,8 @@ final class RevertCommand extends ResultCommand {
                 skipUndecided ? true : null,
                 allBytes(selected.prefixes()),
                 allBytes(selected.patterns()),
-                online ? true : null));
+                pause.online,
+                pause.controllersStopped));
     GetRevert request = new GetRevert(begun.job().jobId());
     if (!waitOption.waits) {
       print(
@@ -281,9 +280,7 @@ final class RevertCommand extends ResultCommand {
     return exitCode(done);
   }
 
-  /**
-   * A job only counts its skipped keys, so another preview finds them. Its failure is only a note.
-   */
+  /** A job only counts its skipped keys, so another preview finds those that still differ. */
   private void nameSkippedKeys(Admin admin, RevertSummary done) {
     try {
       shell
@@ -296,7 +293,7 @@ final class RevertCommand extends ResultCommand {
   }
 
   private int exitCode(RevertSummary summary) {
-    return failOnSkip && summary.skipped() + summary.undecided() > 0
+    return (failOnSkip || !(dryRun || skipUndecided)) && summary.skipped() + summary.undecided() > 0
         ? ExitCode.CONFLICT
         : ExitCode.OK;
   }

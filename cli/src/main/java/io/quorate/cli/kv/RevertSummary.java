@@ -44,7 +44,7 @@ record RevertSummary(
               .formatted(
                   key.effect(),
                   RecordFormatter.text(key.key()),
-                  key.effect().equals(RevertEffect.SKIP.text()) ? "  (TTL, lease or purge)" : ""));
+                  key.effect().equals(RevertEffect.SKIP.text()) ? "  (earlier version lost)" : ""));
     }
     long others = restored + deleted + skipped + undecided - keys.size();
     if (others > 0) {
@@ -61,22 +61,21 @@ record RevertSummary(
     StringBuilder lines = new StringBuilder();
     long others = total;
     for (RevertedKey key : keys) {
-      boolean isUndecided = key.effect().equals(RevertEffect.UNDECIDED);
-      if (isUndecided || key.effect().equals(RevertEffect.SKIP.text())) {
-        others--;
-        lines.append(
-            "left alone: %s (%s)\n"
-                .formatted(
-                    RecordFormatter.text(key.key()),
-                    isUndecided
-                        ? "its earlier state is not known"
-                        : "its earlier value was purged, or it has or had a TTL or a lease"));
-      }
+      others--;
+      lines.append(
+          "left alone: %s (%s)\n"
+              .formatted(
+                  RecordFormatter.text(key.key()),
+                  switch (key.effect()) {
+                    case RevertEffect.UNDECIDED -> "its earlier state is not known";
+                    case "skip" ->
+                        "its earlier value was purged, or is kept without its TTL or lease";
+                    default -> "a client has changed it meanwhile, or has revoked its lease";
+                  }));
     }
     if (others > 0) {
       lines.append(
-          "left alone: %s not listed here, which clients changed meanwhile, or which --dry-run lists with a higher --limit\n"
-              .formatted(others));
+          "left alone: %s more, which --dry-run lists with a higher --limit\n".formatted(others));
     }
     return lines.toString();
   }

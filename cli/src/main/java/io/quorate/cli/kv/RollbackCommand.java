@@ -5,10 +5,13 @@ import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WriteResult;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
 import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +24,8 @@ import picocli.CommandLine.Option;
     name = "rollback",
     header = "Put an earlier version of a key back.",
     description = {
-      "Writes the value of a row of `quorate kv history` as a new version, without a TTL or a",
-      "lease. The key may be deleted. Each change shifts the rows, so use --if-revision if others",
+      "Writes the value of a row of `quorate kv history` as a new version, with its deadline",
+      "and its lease. The key may be deleted. Each change shifts the rows, so use --if-revision if others",
       "write the key. Exit code 6: the key has changed. Exit code 3: there is no such version."
     },
     footer = {
@@ -75,6 +78,11 @@ final class RollbackCommand extends KeyCommand {
           "row " + row.number() + " is a deletion; choose another row, or use `quorate kv delete`");
     }
     String label = row.label();
+    if (row.hasEnded()) {
+      throw CliException.conflict(
+          label
+              + " has expired, or is kept without its TTL; to make its value permanent, use `quorate kv put`");
+    }
     if (dryRun.isRequested()) {
       throw new DryRun.End("This would put back " + label + ".");
     }
@@ -82,7 +90,13 @@ final class RollbackCommand extends KeyCommand {
         newest.isCurrent()
             ? new Condition.Revisions(new long[] {newest.entry().revision()})
             : Condition.ABSENT;
-    WriteResult result = client.kv().put(keys.bytes(key), version.requireValue(), unchanged);
+    WriteResult result =
+        client
+            .kv()
+            .put(
+                keys.bytes(key),
+                version.requireValue(),
+                new PutOptions(unchanged, lifetime(version.end())));
     print(result, written -> "put back " + label + ", as revision " + written.modRevision());
     return ExitCode.OK;
   }
@@ -96,6 +110,11 @@ final class RollbackCommand extends KeyCommand {
         && (current == null
             || !Arrays.equals(earlier.requireValue(), current.requireValue())
             || (lasts(earlier) && !lasts(current)));
+  }
+
+  private static Lifetime lifetime(Entry.End end) {
+    return new Lifetime(
+        end.hasTtl() ? Math.max(Limits.MIN_TTL_MS, end.expiresInMs()) : 0, end.leaseId());
   }
 
   private static boolean lasts(KeyValue version) {

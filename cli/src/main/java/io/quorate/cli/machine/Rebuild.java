@@ -152,7 +152,12 @@ record Rebuild(
   private RestoreCluster request(String backupId, @Nullable String time, boolean takesOver) {
     return takesOver && file.hasBackupKey()
         ? new RestoreCluster(
-            backupId, time, JobInfo.HIGH, true, file.isProvisional() ? null : file.clusterId())
+            backupId,
+            time,
+            JobInfo.HIGH,
+            true,
+            file.isProvisional() ? null : file.clusterId(),
+            null)
         : new RestoreCluster(backupId, time, JobInfo.HIGH);
   }
 

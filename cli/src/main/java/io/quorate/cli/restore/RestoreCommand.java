@@ -13,6 +13,7 @@ import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.job.JobCommand;
 import io.quorate.cli.job.JobWait;
 import io.quorate.cli.job.PriorityOption;
+import io.quorate.cli.job.RestoreChangesText;
 import io.quorate.cli.job.WaitOption;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
@@ -26,10 +27,10 @@ import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.BackupRequests.RestoreInPlace;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
+import io.quorate.client.admin.RestoreComparison;
 import io.quorate.client.admin.RestorePlan;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,6 +46,8 @@ import picocli.CommandLine.Parameters;
       "  quorate restore start acme-20261231-3f9a1c-12 --into acme-restored"
     })
 public final class RestoreCommand extends CommandGroup {
+
+  private static final String AT_BACKUP = "backup";
 
   /** The time that a restore reaches. */
   static class TimeOption {
@@ -173,9 +176,9 @@ public final class RestoreCommand extends CommandGroup {
       name = "cancel",
       header = "Cancel a restore.",
       description = {
-        "A restore into a new tenant deletes that tenant. An in-place restore keeps the keys it",
-        "has already written; to undo them, restore the backup that it made before it started.",
-        "A paused tenant of etcd's API keeps its earlier keys."
+        "A restore into a new tenant deletes that tenant, and one in place is rolled back. With",
+        "--online, and for a group, the written keys stay; to undo them, restore the backup that it",
+        "made before it started."
       },
       footer = "  quorate restore cancel 12")
   void cancel(
@@ -191,8 +194,8 @@ public final class RestoreCommand extends CommandGroup {
       name = "start",
       header = "Restore a backup into a new tenant.",
       description = {
-        "The new tenant is suspended until it has all keys. Leases are not restored, nor are keys",
-        "that were attached to one or have expired. The new tenant has no users: create one with",
+        "The new tenant is suspended until it has all keys. Leases begin their TTL again. Locks",
+        "and expired keys are not restored. The new tenant has no users: create one with",
         "`quorate user create --tenant TENANT`. `quorate restore cancel` stops the restore.",
         "If a tenant's owner runs the restore, the new tenant gets a generated name, and is deleted",
         "after a week. That owner opens it with `quorate context switch TENANT`."
@@ -255,49 +258,54 @@ public final class RestoreCommand extends CommandGroup {
       header = "Restore a backup over the current keys of its tenant, or of its group.",
       description = {
         "The current keys are backed up first; restore that backup to undo this. Then keys that",
-        "differ are written, and those that the backup lacks are deleted, one by one while the",
-        "tenant stays online. A tenant of etcd's API is paused instead, and restored in one step. Keys",
-        "with a lease are not changed. A group's backup goes to wherever its shards are now, also",
-        "after the group was removed."
+        "differ are written, and those that the backup lacks are deleted, in one step while the",
+        "tenant is paused. Locks are not changed. Exit code 6: the restore has failed, or had to skip",
+        "keys. A group's backup is restored key by key, wherever its shards are now."
       },
       footer = {
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme",
+        "  quorate restore in-place acme --at 2h",
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme --prefix users/",
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme --pattern 'teams/*/shop/'"
       })
   int inPlace(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
-      @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
+      @Parameters(
+              paramLabel = "BACKUP",
+              description =
+                  BackupCommand.ID
+                      + " With --at, you can leave it out for the last one before that time.")
+          String first,
       @Parameters(
               paramLabel = "TARGET",
+              arity = "0..1",
               description = "The tenant whose keys are replaced; for a group's backup, the group.")
-          String target,
+          @Nullable String second,
       @Mixin SelectorOptions keys,
-      @Option(
-              names = "--online",
-              description =
-                  "Don't pause a tenant of etcd's API. Its clients then see the keys change one by one.")
-          boolean online,
+      @Mixin PauseOptions pause,
       @Mixin RunOptions run) {
-    Supplier<PlanRestore> plan =
-        () ->
+    UsageChecks.check(
+        second != null || run.time != null,
+        "name a BACKUP and its TARGET, or a tenant and a time with --at");
+    String target = second == null ? first : second;
+    BackupChoice choice = new BackupChoice();
+    choice.named = second == null ? null : first;
+    BackupChoice.Chosen chosen = choice.choose(shell, options, target, run.at());
+    String backup = chosen.id();
+    Function<@Nullable String, PlanRestore> plan =
+        at ->
             new PlanRestore(
-                backup,
-                null,
-                null,
-                target,
-                run.at(),
-                keys.prefix(),
-                keys.prefixes(),
-                keys.patterns());
+                backup, null, null, target, at, keys.prefix(), keys.prefixes(), keys.patterns());
     if (run.dryRun.isRequested()) {
-      return preview(options, "in_place", backup, found -> plan.get());
+      return preview(options, "in_place", backup, found -> plan.apply(chosen.timeOr(run)));
     }
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
     String consequences =
-        confirmation.isSkipped() ? "" : RestorePlanText.consequences(admin.call(plan.get()));
+        confirmation.isSkipped()
+            ? ""
+            : RestorePlanText.consequences(admin.call(plan.apply(chosen.timeOr(run))));
     confirmation.ask(
         shell,
         "This replaces the keys of %s%s by those of %s.%s"
@@ -314,29 +322,43 @@ public final class RestoreCommand extends CommandGroup {
             new RestoreInPlace(
                 backup,
                 target,
-                run.at(),
+                chosen.timeOr(run),
                 keys.prefix(),
                 run.priority.name,
                 keys.prefixes(),
                 keys.patterns(),
-                online ? true : null));
+                pause.online,
+                pause.controllersStopped));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
     if (keys.hasSeveral()) {
       shell.say(
           "To undo this: quorate restore in-place %s %s %s%s"
               .formatted(begun.savedAs(), target, keys.arguments(), options.connectionArguments()));
     }
-    return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
+    JobWait wait = new JobWait(shell, admin);
+    JobInfo job = run.waitOption.waits ? wait.untilEnded(begun) : begun;
+    int code = wait.report(options, table(), job, run.waitOption.waits);
+    if (job.changes() == null || job.changes().skipped() == 0) {
+      return code;
+    }
+    RestoreComparison left =
+        admin.call(plan.apply(run.time == null ? null : job.reachedAt())).comparison();
+    if (left != null && left.changes() != null) {
+      shell
+          .err()
+          .println("These keys still differ from the backup.\n" + RestoreChangesText.preview(left));
+    }
+    return ExitCode.CONFLICT;
   }
 
   @Command(
       name = "cluster",
       header = "Restore a backup of a whole cluster into this new one.",
       description = {
-        "This cluster must have no tenants but default, and no keys. Tenants, users, roles and API",
-        "keys are as they were, so sign in as an operator of the old cluster afterwards. Without",
-        "--at latest, passwords and keys that were revoked after the backup work again. Sessions,",
-        "leases and locks are not restored."
+        "This cluster must have no tenants but default, and no keys. It gets the latest state of the",
+        "archive, with the tenants, users, roles and API keys, so sign in as an operator of the old",
+        "cluster afterwards. Sessions and locks are not restored. It takes over, so the old cluster",
+        "rejects all writes if it returns. If that one still runs, the restore fails."
       },
       footer = "  quorate restore cluster system-20261231-3f9a1c-12")
   int cluster(
@@ -344,33 +366,48 @@ public final class RestoreCommand extends CommandGroup {
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Option(
-              names = "--take-over",
+              names = "--at",
+              paramLabel = "TIME",
+              defaultValue = "latest",
               description =
-                  "Stop the writes of the cluster that made the backup, and of those that were rebuilt from it.")
-          boolean takesOver,
+                  "The state to restore: latest (default), "
+                      + TimeArgument.FORMS
+                      + ", or backup, which loses the later writes and revocations.")
+          String time,
+      @Option(
+              names = "--take-over",
+              negatable = true,
+              description =
+                  "Stop the old cluster's writes even if it runs, or make a copy and leave it alone.")
+          @Nullable Boolean takesOver,
       @Option(
               names = "--replaces",
               paramLabel = "CLUSTER",
-              description = "With --take-over: the id of a further cluster to stop.")
+              description = "The id of a further cluster to stop.")
           @Nullable String replaces,
-      @Mixin RunOptions run) {
-    if (run.dryRun.isRequested()) {
+      @Mixin WaitOption waitOption,
+      @Mixin DryRun dryRun,
+      @Mixin PriorityOption priority) {
+    String at =
+        time.equals(AT_BACKUP) ? null : new TimeArgument.OrLatest().convert(time).forRequest();
+    if (dryRun.isRequested()) {
       return preview(
           options,
           "new_cluster",
           backup,
-          found -> new PlanRestore(backup, null, null, null, run.at(), null));
+          found -> new PlanRestore(backup, null, null, null, at, null));
     }
     Admin admin = options.admin();
+    boolean stopsOld = !Boolean.FALSE.equals(takesOver);
     confirmation.ask(
         shell,
         "This replaces the users of this cluster by those of the same name in the backup."
-            + (takesOver ? " The old cluster then rejects all writes." : ""),
+            + (stopsOld ? " The old cluster then rejects all writes." : ""),
         backup);
     JobInfo begun =
         admin.call(
             new RestoreCluster(
-                backup, run.at(), run.priority.name, takesOver ? true : null, replaces));
-    return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
+                backup, at, priority.name, stopsOld, replaces, takesOver == null ? true : null));
+    return new JobWait(shell, admin).report(options, table(), begun, waitOption.waits);
   }
 }

@@ -63,7 +63,7 @@ public final class KeyEvents {
     return others == 0 ? first : first + " and " + others + " more";
   }
 
-  static String range(byte[] start, byte[] end) {
+  public static String range(byte[] start, byte[] end) {
     return Arrays.equals(KeyPrefix.end(start), end)
         ? prefix(start)
         : "range/" + text(start) + " " + text(end);

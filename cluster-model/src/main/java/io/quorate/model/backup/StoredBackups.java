@@ -2,6 +2,7 @@ package io.quorate.model.backup;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.LeaseState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -32,6 +33,9 @@ public interface StoredBackups {
    * @param tenant may be empty when the backup has one tenant
    */
   void forEachKey(String backupId, String tenant, KeySink sink);
+
+  /** A tenant's leases in a backup, once for each group. Backups of 0.8.0 and earlier have none. */
+  List<LeaseState> leases(String backupId, String tenant);
 
   /** Receives the keys of a backup. */
   interface KeySink {

@@ -43,7 +43,7 @@ public final class BackupWorks {
    * previous phase, and older nodes omit the backup id.
    */
   public static boolean isOf(BackupStep step, BackupWorkOrBuilder work) {
-    if (step.getCommitting() != work.getCommitting()) {
+    if (step.getCommitting() != work.getCommitting() || step.getPlanning() != work.getPlanning()) {
       return false;
     }
     return step.getBackupId().equals(work.getBackupId())

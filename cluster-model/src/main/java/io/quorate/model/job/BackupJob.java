@@ -156,6 +156,8 @@ public record BackupJob(JobRecord record) implements Job {
     if (work.getCommitting()) {
       report.progress = "ending the tenant's pause in " + groupIds;
       return;
+    } else if (work.getPlanning() && !isAtMeta(work)) {
+      report.progress = "comparing the keys of " + groupIds;
     } else if (work.getPauses() && !isAtMeta(work)) {
       report.progress += "; the tenant is paused while they are written";
     }

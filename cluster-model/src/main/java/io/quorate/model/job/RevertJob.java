@@ -48,11 +48,15 @@ public record RevertJob(JobRecord record) implements Job {
   @Override
   public JobReport describe() {
     RevertWork work = record.getRevert();
-    JobReport report = new JobReport(record, "Revert keys of " + record.getActor().getTenant());
+    JobReport report =
+        new JobReport(
+            record,
+            (work.getScope().hasDeletion() ? "Delete keys of " : "Revert keys of ")
+                + record.getActor().getTenant());
     report.tenant = record.getActor().getTenant();
     report.progress = work.getGroupsCount() == 0 ? null : progress(work);
     if (RevertWorks.writesInPause(work) && record.getCancelledAtMs() > 0) {
-      report.warning = "the revert was cancelled, and the tenant keeps its earlier keys";
+      report.warning = "the job was cancelled, and the tenant keeps its earlier keys";
     } else if (work.getWriting() && record.getCancelledAtMs() > 0) {
       report.warning =
           "the revert was cancelled while it was writing, so it may have reverted only some keys";
@@ -84,7 +88,9 @@ public record RevertJob(JobRecord record) implements Job {
   private static String progress(RevertWork work) {
     String groupIds = String.join(", ", work.getGroupsList());
     long keys = work.getPlanned().getRestored() + work.getPlanned().getDeleted();
-    if (work.getCommitting()) {
+    if (work.getScope().hasDeletion()) {
+      return (work.getCommitting() ? "deleting the keys in " : "pausing the tenant in ") + groupIds;
+    } else if (work.getCommitting()) {
       return "ending the tenant's pause in " + groupIds;
     } else if (RevertWorks.writesInPause(work)) {
       return "reverting %s keys in %s; the tenant is paused while they are written"

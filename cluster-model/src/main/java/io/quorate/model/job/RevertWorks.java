@@ -17,6 +17,7 @@ import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.VersionRules;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
 public final class RevertWorks {
   /** The kind of the job, and the action of its audit lines. */
   public static final String KIND = "kv.revert";
+
+  /** The kind of a job whose scope has a deletion. */
+  public static final String DELETION = "kv.large_deletion";
 
   private RevertWorks() {}
 
@@ -58,11 +62,15 @@ public final class RevertWorks {
   }
 
   public static byte[] start(RevertScopeOrBuilder scope) {
-    return scope.getKeys().toByteArray();
+    return (scope.hasDeletion() ? scope.getDeletion().getRange().getStart() : scope.getKeys())
+        .toByteArray();
   }
 
   /** The exclusive end of the reverted keys; empty: no end. */
   public static byte[] end(RevertScopeOrBuilder scope) {
+    if (scope.hasDeletion()) {
+      return scope.getDeletion().getRange().getEnd().toByteArray();
+    }
     byte[] start = start(scope);
     return scope.getOneKey() ? Keys.endAfter(start) : KeyPrefix.end(start);
   }
@@ -75,6 +83,8 @@ public final class RevertWorks {
   public static String target(RevertScopeOrBuilder scope) {
     if (scope.hasSelected()) {
       return KeyEvents.selection(scope.getSelected());
+    } else if (scope.hasDeletion() && !Arrays.equals(end(scope), KeyPrefix.end(start(scope)))) {
+      return KeyEvents.range(start(scope), end(scope));
     }
     return scope.getOneKey() ? KeyEvents.key(start(scope)) : KeyEvents.prefix(start(scope));
   }
@@ -100,7 +110,8 @@ public final class RevertWorks {
    * move, any owner may read any other group, so all keep their history until the job ends.
    */
   public static OptionalLong oldestRead(RevertWork work, String groupId) {
-    if (!crossesMoves(work) && !needs(work, groupId)) {
+    if (work.getScope().hasDeletion()
+        || (!crossesMoves(work) && !work.getPauses() && !needs(work, groupId))) {
       return OptionalLong.empty();
     }
     Handover handover = work.getHandover();

@@ -1,12 +1,16 @@
 package io.quorate.model.kv;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.queue.QueueName;
 import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a revert or a restore in place does to one key. A revert's preview and job share the rule
+ * What a revert or a restore in place does to one key. Their previews and jobs share the rule
  * {@link #of}.
  */
 public enum RevertEffect {
@@ -15,15 +19,16 @@ public enum RevertEffect {
   UNDELETE,
   /** The key gets its earlier value. */
   OVERWRITE,
-  /** The key was created later, and is deleted. */
+  /** The key was created later, or its earlier version would have expired by now. */
   DELETE,
-  /**
-   * The key differs, but a live client holds it by a lease, or its earlier version was temporary.
-   */
+  /** The key differs, but its earlier version can't be written. */
   SKIP;
 
   /** The name in the API for a key whose earlier state the kept versions don't show. */
   public static final String UNDECIDED = "undecided";
+
+  /** A deadline that is written again moves by the time that the write takes. */
+  private static final long SAME_DEADLINE_MS = 5_000;
 
   /**
    * Compares two versions of a key, each of which is null if the key was absent.
@@ -32,25 +37,46 @@ public enum RevertEffect {
    */
   public static RevertEffect of(
       @Nullable Entry earlier, @Nullable Entry current, boolean onlyDeleted) {
-    if (current == null) {
-      return earlier == null ? NONE : isPermanent(earlier) ? UNDELETE : SKIP;
-    } else if (onlyDeleted || (earlier != null && isSame(earlier, current))) {
+    if (isLock(earlier)
+        || isLock(current)
+        || (current != null && (onlyDeleted || isSame(earlier, current)))) {
       return NONE;
-    } else if (current.end().leaseId() != 0) {
+    } else if (earlier != null && isPlaceholder(earlier)) {
       return SKIP;
+    } else if (earlier == null || earlier.end().expiresInMs() == 0) {
+      return current == null ? NONE : DELETE;
     }
-    return earlier == null ? DELETE : isPermanent(earlier) ? OVERWRITE : SKIP;
+    return current == null ? UNDELETE : OVERWRITE;
   }
 
-  private static boolean isSame(Entry earlier, Entry current) {
-    return earlier.modRevision() == current.modRevision()
-        || (isPermanent(earlier)
-            && isPermanent(current)
-            && Arrays.equals(earlier.value(), current.value()));
+  private static boolean isLock(@Nullable Entry entry) {
+    return entry != null && isLock(entry.key(), entry.end().leaseId());
   }
 
-  private static boolean isPermanent(Entry entry) {
-    return entry.end().equals(Entry.End.NEVER);
+  /**
+   * Whether a key is a place in the queue of a lock or an election, also of etcd's recipes, which
+   * end it with the lease's id. No job writes or deletes one, or a lock could have two holders.
+   */
+  public static boolean isLock(byte[] key, long leaseId) {
+    return leaseId != 0
+        && (QueueName.isPlace(key)
+            || new String(key, ISO_8859_1).endsWith("/" + Long.toHexString(leaseId)));
+  }
+
+  /** A purged or unknown version has no value, and an impossible or past deadline. */
+  private static boolean isPlaceholder(Entry entry) {
+    long ttlMs = entry.end().expiresInMs();
+    return entry.value().length == 0 && (ttlMs == 0 || ttlMs > 2 * Limits.MAX_TTL_MS);
+  }
+
+  private static boolean isSame(@Nullable Entry earlier, Entry current) {
+    return earlier != null
+        && earlier.end().leaseId() == current.end().leaseId()
+        && earlier.end().hasTtl() == current.end().hasTtl()
+        && Arrays.equals(earlier.value(), current.value())
+        && (earlier.modRevision() == current.modRevision()
+            || Math.abs(earlier.end().expiresInMs() - current.end().expiresInMs())
+                <= SAME_DEADLINE_MS);
   }
 
   /** The name in the API. */

@@ -3,6 +3,7 @@ package io.quorate.model.routing;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
@@ -11,6 +12,7 @@ import io.quorate.model.catalog.Memberships;
 import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.model.catalog.VersionLosses;
 import io.quorate.model.catalog.VersionRuleStarts;
+import io.quorate.model.job.PausingJobs;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -27,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -332,5 +335,15 @@ public final class RoutingTable {
       }
       groupOfShard[shard] = group;
     }
+  }
+
+  /** Whether all nodes can pause any tenant, and keep a compaction to etcd's API. */
+  public boolean hasSafeDefaults() {
+    return FormatLevel.SAFE_DEFAULTS.isActiveIn(directory.view());
+  }
+
+  /** The id of the job that may have paused a tenant. */
+  public Optional<Long> pausingJob(int tenantId) {
+    return PausingJobs.of(directory.view().getJobsList(), tenantId).map(JobRecord::getJobId);
   }
 }

@@ -37,7 +37,8 @@ public final class WatchMessages {
             !request.getWithoutPuts(),
             !request.getWithoutDeletes(),
             request.getPreviousValues(),
-            request.getTransactions());
+            request.getTransactions(),
+            false);
     if (key.length > 0) {
       return WatchedKeys.ofKey(tenantId, Keys.check(key), filter);
     }

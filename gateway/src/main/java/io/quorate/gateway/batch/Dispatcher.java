@@ -307,14 +307,14 @@ public final class Dispatcher {
 
   /** Compacts a tenant's history in a group that had some of its shards. */
   public Future<Outcome> compactAtFormerOwner(
-      int tenantId, TenantRoute.GroupShards former, long revision, long deadlineNanos) {
+      int tenantId,
+      TenantRoute.GroupShards former,
+      Operation.Revise.Action action,
+      long revision,
+      long deadlineNanos) {
     Operation compact =
         new Operation.Revise(
-            tenantId,
-            former.shards()[0],
-            ReadOperation.FORMER_OWNER,
-            Operation.Revise.Action.COMPACT,
-            revision);
+            tenantId, former.shards()[0], ReadOperation.FORMER_OWNER, action, revision);
     return submit(former.group(), writes, tenantId, compact, deadlineNanos);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.gateway.batch;
 
+import io.quorate.model.job.PausingJobs;
 import io.quorate.model.routing.GroupRoute;
 import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
@@ -132,7 +133,12 @@ final class GroupBatchers {
       if (pending.overdue(shared.timer().nanoTime())) {
         pending.fail(
             ErrorCode.STALE_EPOCH,
-            "timed out waiting for an up-to-date route to the shard; retry later");
+            shared
+                .routing()
+                .table()
+                .pausingJob(pending.tenantId)
+                .map(PausingJobs::describe)
+                .orElse("timed out waiting for an up-to-date route to the shard; retry later"));
         return;
       }
       try {

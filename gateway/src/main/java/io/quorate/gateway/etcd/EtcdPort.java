@@ -14,6 +14,7 @@ import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.etcd.rpc.Responses;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
+import io.quorate.gateway.kv.DeletionJob;
 import io.quorate.gateway.kv.TxnRoute;
 import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -79,6 +80,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
       LeaseOperations leases,
       WatchHub watches,
       RangeDeletionJournal journal,
+      DeletionJob deletionJobs,
       BufferBudget requests,
       DelayingAdmission limits,
       CatalogSource catalogs,
@@ -108,7 +110,9 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
         new CallAdmission(
             plane, store, callers, parts.limits(), parts.requests(), parts.watches().budget());
     Ranges ranges = new Ranges(store, plane);
-    KeyService kv = new KeyService(store, ranges, plane, parts.transactions(), parts.journal());
+    KeyService kv =
+        new KeyService(
+            store, ranges, plane, parts.transactions(), parts.journal(), parts.deletionJobs());
     LeaseService leases = new LeaseService(store, parts.leases(), plane);
     List<Endpoint<?>> all = new ArrayList<>();
     kv.bind(all);

@@ -14,6 +14,7 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.kv.DeletionJob;
 import io.quorate.gateway.kv.TenantCompaction;
 import io.quorate.gateway.kv.TxnRoute;
 import io.quorate.gateway.metrics.RouteClass;
@@ -45,7 +46,8 @@ record KeyService(
     Ranges ranges,
     DataPlane plane,
     TxnRoute transactions,
-    RangeDeletionJournal journal) {
+    RangeDeletionJournal journal,
+    DeletionJob jobs) {
 
   void bind(List<Endpoint<?>> all) {
     Endpoint.Service kv = new Endpoint.Service("etcdserverpb.KV", RouteClass.KV_WRITE, all);
@@ -165,39 +167,13 @@ record KeyService(
                 .response(request, committed)
                 .setHeader(call.header(committed.revision()))
                 .build())
-        .recover(failure -> inSteps(call, request, failure));
-  }
-
-  /**
-   * Handles a transaction that has failed. If it was too large and may run in steps, it is run
-   * without its deletions, which then follow.
-   */
-  private Future<TxnResponse> inSteps(EtcdCall call, TxnRequest request, Throwable failure) {
-    ErrorCode code = Problems.codeOf(failure);
-    boolean isTooLarge = code == ErrorCode.RANGE_TOO_LARGE || code == ErrorCode.PAYLOAD_TOO_LARGE;
-    boolean inSuccess = isTooLarge && LargeDeletion.mayRun(request, request.getSuccessList());
-    boolean inFailure = isTooLarge && LargeDeletion.mayRun(request, request.getFailureList());
-    if (!inSuccess && !inFailure) {
-      return Future.failedFuture(explained(failure));
-    }
-    TxnRequest.Builder rest = request.toBuilder();
-    if (inSuccess) {
-      rest.clearSuccess();
-    }
-    if (inFailure) {
-      rest.clearFailure();
-    }
-    LargeDeletion deletion = new LargeDeletion(call, store, plane, journal);
-    return deletion
-        .reserveStep()
-        .compose(room -> txn(call, rest.build()))
-        .compose(compared -> {
-          boolean succeeded = compared.getSucceeded();
-          return (succeeded ? inSuccess : inFailure)
-              ? deletion.run(
-                  succeeded ? request.getSuccessList() : request.getFailureList(), compared)
-              : Future.succeededFuture(compared);
-        });
+        .recover(failure ->
+            DeletionJob.isTooLarge(failure)
+                    && plane.dispatcher().routing().table().hasSafeDefaults()
+                    && LargeDeletion.isOnly(request)
+                ? new LargeDeletion(call, store, journal, jobs)
+                    .run(request.getSuccess(0).getRequestDeleteRange())
+                : Future.failedFuture(explained(failure)));
   }
 
   private static Throwable explained(Throwable failure) {
@@ -229,10 +205,15 @@ record KeyService(
                   : Future.succeededFuture(call.response(state.revision())));
     }
     RequestKey unnamed = RequestKey.of(call.principal(), "");
-    return new TenantCompaction(plane.dispatcher(), unnamed, revision, 0, plane.deadline())
+    // Kubernetes compacts every five minutes, which must not shorten the undo.
+    Operation.Revise.Action action =
+        plane.dispatcher().routing().table().hasSafeDefaults()
+            ? Operation.Revise.Action.COMPACT_FOR_CLIENTS
+            : Operation.Revise.Action.COMPACT;
+    return new TenantCompaction(plane.dispatcher(), unnamed, action, revision, 0, plane.deadline())
         .completed(
             store
-                .revise(call.tenantId(), Operation.Revise.Action.COMPACT, revision)
+                .revise(call.tenantId(), action, revision)
                 .onSuccess(now ->
                     journal.compacted(
                         KeyEvents.actor(caller, call.transport().request().remoteAddress()),

@@ -2,236 +2,98 @@ package io.quorate.gateway.etcd;
 
 import io.quorate.etcd.v3.DeleteRangeRequest;
 import io.quorate.etcd.v3.DeleteRangeResponse;
-import io.quorate.etcd.v3.RequestOp;
 import io.quorate.etcd.v3.ResponseHeader;
-import io.quorate.etcd.v3.TxnCompare;
+import io.quorate.etcd.v3.ResponseOp;
 import io.quorate.etcd.v3.TxnRequest;
 import io.quorate.etcd.v3.TxnResponse;
-import io.quorate.gateway.batch.WriteOrigin;
-import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
-import io.quorate.gateway.problem.Problems;
+import io.quorate.gateway.kv.DeletionJob;
 import io.quorate.internal.v1.Actor;
-import io.quorate.model.access.Authorizer;
 import io.quorate.model.audit.KeyEvents;
 import io.quorate.model.audit.PriorState;
 import io.quorate.model.audit.RangeDeletionJournal;
-import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
-import io.quorate.proto.op.Limits;
-import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.RangeQuery;
-import io.quorate.proto.op.ReadOperation;
-import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.op.Refusals;
-import io.quorate.proto.op.StepResult;
-import io.quorate.proto.op.Txn;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.Collections;
 import java.util.List;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * Runs a transaction's branch of deletions that is too large for one revision, as a {@link
- * SteppedDeletion} for each range. It stops when its client leaves or loses its rights. One for
- * each request, on its event loop only.
+ * A {@code DeleteRange} that is too large for one revision, and so becomes a {@link DeletionJob}.
+ * For one request, on its event loop only.
  */
-final class LargeDeletion implements SteppedDeletion.Store {
-  /** The heap that a page can take: its last value may exceed the page's size. */
-  private static final int STEP_BYTES = RangePages.PAGE_BYTES + Limits.MAX_VALUE_BYTES;
+record LargeDeletion(
+    EtcdCall call, TenantStore store, RangeDeletionJournal journal, DeletionJob jobs) {
 
-  private final EtcdCall call;
-  private final TenantStore store;
-  private final DataPlane plane;
-  private final RangeDeletionJournal journal;
-  private final Actor actor;
-  private final long receivedMs;
-
-  /** Gives each step a request id, so that a change of leader loses neither it nor its count. */
-  private final RequestKey requestKey;
-
-  /** The state before the first step that has deleted a key of the current range. */
-  private @Nullable PriorState before;
-
-  private int steps;
-  private long deleted;
-  private long revision;
-  private long responseBytes;
-
-  LargeDeletion(EtcdCall call, TenantStore store, DataPlane plane, RangeDeletionJournal journal) {
-    this.call = call;
-    this.store = store;
-    this.plane = plane;
-    this.journal = journal;
-    this.actor = KeyEvents.actor(call.principal(), call.transport().request().remoteAddress());
-    this.receivedMs = plane.dispatcher().timer().clusterTimeMs();
-    this.requestKey = RequestKey.of(call.principal(), UUID.randomUUID().toString());
+  /** A comparison or a further operation would not be atomic with the job. */
+  static boolean isOnly(TxnRequest request) {
+    return request.getCompareCount() == 0
+        && request.getSuccessCount() == 1
+        && request.getSuccess(0).hasRequestDeleteRange();
   }
 
-  /**
-   * Whether a branch may run in steps. It must only delete, and no key that a comparison reads.
-   * Then a retry after a failure takes the same branch, and completes it.
-   */
-  static boolean mayRun(TxnRequest request, List<RequestOp> branch) {
-    return !branch.isEmpty()
-        && branch.stream()
-            .allMatch(operation ->
-                operation.hasRequestDeleteRange()
-                    && request.getCompareList().stream()
-                        .noneMatch(compare -> reads(compare, rangeOf(operation))));
+  Future<TxnResponse> run(DeleteRangeRequest request) {
+    KeyRange range = Messages.range(request.getKey(), request.getRangeEnd());
+    Actor actor = KeyEvents.actor(call.principal(), call.transport().request().remoteAddress());
+    long receivedMs = jobs.dispatcher().timer().clusterTimeMs();
+    DeleteRangeResponse.Builder result = DeleteRangeResponse.newBuilder();
+    return previous(request, 0, this::reserve)
+        .compose(_ -> jobs.run(actor, RequestKey.of(call.principal(), ""), range))
+        .compose(done -> {
+          journal.rangeDeleted(
+              actor, range, "ok", done.keys(), new PriorState(receivedMs, done.before()));
+          result.setDeleted(done.keys());
+          return previous(
+                  request,
+                  Collections.max(done.before().values()),
+                  page -> page.forEach(row -> result.addPrevKvs(Messages.keyValue(row))))
+              .compose(_ -> store.revision(call.tenantId()))
+              .recover(failure ->
+                  Future.failedFuture(
+                      EtcdException.own(
+                          GrpcStatus.UNKNOWN,
+                          "all keys were deleted, but the response can't be read: "
+                              + EtcdError.of(failure).text())));
+        })
+        .map(revision ->
+            TxnResponse.newBuilder()
+                .setHeader(call.header(revision))
+                .setSucceeded(true)
+                .addResponses(
+                    ResponseOp.newBuilder()
+                        .setResponseDeleteRange(
+                            result.setHeader(ResponseHeader.newBuilder().setRevision(revision))))
+                .build());
   }
 
-  private static boolean reads(TxnCompare compare, KeyRange deleted) {
-    KeyRange compared = Messages.range(compare.getKey(), compare.getRangeEnd());
-    return deleted.contains(compared.start()) || compared.contains(deleted.start());
-  }
-
-  private static KeyRange rangeOf(RequestOp operation) {
-    DeleteRangeRequest request = operation.getRequestDeleteRange();
-    return Messages.range(request.getKey(), request.getRangeEnd());
-  }
-
-  /**
-   * Waits for room for one page in the tenant's buffer. A page stays in memory while its step waits
-   * for the group, so this bounds the memory of concurrent deletions.
-   */
-  Future<?> reserveStep() {
-    return store.retried(deadline ->
-        call.tryHold(STEP_BYTES)
-            ? Future.succeededFuture()
-            : Future.failedFuture(DataPlane.noRoom()));
-  }
-
-  /**
-   * Deletes the keys that the branch's ranges had when the comparisons were evaluated.
-   *
-   * @param compared the response to the transaction without that branch
-   */
-  Future<TxnResponse> run(List<RequestOp> branch, TxnResponse compared) {
-    long comparedAt = compared.getHeader().getRevision();
-    revision = comparedAt;
-    TxnResponse.Builder response = compared.toBuilder();
-    return Loops.forEach(branch, this::reserveResponse)
-        .compose(reserved ->
-            Loops.forEach(branch, operation -> delete(operation, comparedAt, response))
-                .recover(failure -> Future.failedFuture(explained(failure))))
-        .compose(all -> plane.loop().inTurn(call.tenantId(), responseBytes, response))
-        .map(turn -> response.setHeader(call.header(revision)).build());
-  }
-
-  /** Makes room for all previous values before any key is deleted. */
-  private Future<?> reserveResponse(RequestOp operation) {
-    if (!operation.getRequestDeleteRange().getPrevKv()) {
+  /** Reads the range at a revision, if the client wants the previous values. */
+  private Future<?> previous(
+      DeleteRangeRequest request, long revision, Consumer<List<Entry>> sink) {
+    if (!request.getPrevKv()) {
       return Future.succeededFuture();
     }
-    KeyRange range = rangeOf(operation);
+    KeyRange range = Messages.range(request.getKey(), request.getRangeEnd());
     RangeQuery all = RangeQuery.of(range.start(), range.end(), RangeQuery.NO_LIMIT, false, false);
-    return new RangePages(store, call.tenantId(), all, 0)
+    return new RangePages(store, call.tenantId(), all, revision)
         .forEach(
             call.responses()::isOver,
             page -> {
-              long bytes = Ranges.heapBytes(page);
-              if (!call.tryHold(bytes)) {
-                throw EtcdException.own(
-                    GrpcStatus.FAILED_PRECONDITION,
-                    "the previous values do not fit into the gateway's buffer; nothing was changed. Delete without prev_kv, or use smaller ranges");
-              }
-              responseBytes += bytes;
+              sink.accept(page);
               return Future.succeededFuture();
             });
   }
 
-  private Future<?> delete(RequestOp operation, long comparedAt, TxnResponse.Builder response) {
-    KeyRange range = rangeOf(operation);
-    SteppedDeletion deletion =
-        new SteppedDeletion(this, range, comparedAt, operation.getRequestDeleteRange().getPrevKv());
-    before = null;
-    return deletion
-        .run()
-        .andThen(ended -> audit(range, deletion.deleted(), ended.cause()))
-        .map(done -> {
-          DeleteRangeResponse.Builder result =
-              DeleteRangeResponse.newBuilder()
-                  .setHeader(ResponseHeader.newBuilder().setRevision(revision))
-                  .setDeleted(deletion.deleted());
-          deletion.rows().forEach(row -> result.addPrevKvs(Messages.keyValue(row)));
-          return response.addResponsesBuilder().setResponseDeleteRange(result);
-        });
-  }
-
-  private void audit(KeyRange range, long keys, @Nullable Throwable failure) {
-    if (before != null) {
-      String result = failure == null ? "ok" : Problems.codeOf(failure).code();
-      journal.rangeDeleted(actor, range, result, keys, before);
+  /** Makes room for all previous values before any key is deleted. */
+  private void reserve(List<Entry> page) {
+    if (!call.tryHold(Ranges.heapBytes(page))) {
+      throw EtcdException.own(
+          GrpcStatus.FAILED_PRECONDITION,
+          "the previous values do not fit into the gateway's buffer; nothing was changed. Delete without prev_kv, or use smaller ranges");
     }
-  }
-
-  @Override
-  public Future<ReadResult.Page> read(KeyRange range) {
-    // The values are read too, because their size bounds the step.
-    return store
-        .read(
-            ReadResult.Page.class,
-            call.tenantId(),
-            epoch ->
-                new ReadOperation.Scan(
-                    call.tenantId(),
-                    new int[1],
-                    epoch,
-                    0,
-                    range.start(),
-                    range.end(),
-                    Limits.MAX_DELETE_STEP,
-                    RangePages.PAGE_BYTES,
-                    false,
-                    false))
-        .compose(page -> requireClient().map(page));
-  }
-
-  private Future<?> requireClient() {
-    return call.responses().isOver()
-        ? Future.failedFuture(ErrorCode.DEADLINE_EXCEEDED.error("the client has disconnected"))
-        : call.refreshCaller();
-  }
-
-  @Override
-  public Future<Outcome.Committed> commit(Txn step) {
-    // The comparisons are the gateway's own, so they need no right to read.
-    Authorizer.require(call.principal(), new Txn(List.of(), step.success(), List.of()));
-    plane.rateLimit().more(call.tenantId(), 1);
-    WriteOrigin origin = requestKey.part(steps++);
-    return store
-        .retried(deadline ->
-            plane.dispatcher().transact(origin, step, deadline).map(Refusals::committed))
-        .onSuccess(this::committed);
-  }
-
-  private void committed(Outcome.Committed step) {
-    revision = Math.max(revision, step.revision());
-    long keys = step.succeeded() ? ((StepResult.Deleted) step.results().get(0)).count() : 0;
-    deleted += keys;
-    if (keys > 0 && before == null) {
-      before =
-          PriorState.ofTransaction(
-              receivedMs, plane.dispatcher().routing().table().find(call.tenantId()), step);
-    }
-  }
-
-  /** Most of etcd's errors promise that nothing was applied, which is wrong after a step. */
-  private Throwable explained(Throwable failure) {
-    if (deleted == 0) {
-      return failure;
-    }
-    EtcdException cause = EtcdError.of(failure);
-    return EtcdException.own(
-        cause.status(),
-        "the deletion stopped after %s or more keys (%s); repeat the request to delete the rest"
-            .formatted(
-                deleted,
-                failure instanceof QuorateException error ? error.detail() : cause.text()));
   }
 }

@@ -24,6 +24,7 @@ import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.LostVersions;
+import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.RevisionLimits;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -192,7 +193,12 @@ public record CompactRoute(
     }
     long raiseTo = request.raise ? RevisionLimits.IMPORT_FLOOR : 0;
     return new TenantCompaction(
-            plane.dispatcher(), requestKey, request.revision, raiseTo, plane.deadline())
+            plane.dispatcher(),
+            requestKey,
+            Operation.Revise.Action.COMPACT,
+            request.revision,
+            raiseTo,
+            plane.deadline())
         .run()
         .onSuccess(revisions -> journal.compacted(actor, revisions.values().iterator().next()))
         .map(revisions -> response(revisions, true));

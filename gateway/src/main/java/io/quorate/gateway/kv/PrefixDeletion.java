@@ -6,7 +6,9 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
+import io.quorate.gateway.kv.DeletionJob.Deleted;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.gateway.scan.WholePosition;
 import io.quorate.internal.v1.Actor;
 import io.quorate.model.access.Authorizer;
 import io.quorate.model.access.Principal;
@@ -20,19 +22,29 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.Refusals;
+import io.quorate.proto.op.StepResult;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * {@code DELETE /v1/kv?prefix=P&confirm=P}: a {@link RangeDeletion} of keys. A failure reports how
- * many keys are known to be deleted; a retry deletes the rest. It does not wait for its audit line,
- * so it works without the catalog.
+ * {@code DELETE /v1/kv?prefix=P&confirm=P}: deletes all keys of a prefix in one step, by a
+ * transaction or else by a {@link DeletionJob}. With {@code online}, it is a {@link RangeDeletion}
+ * instead, whose failure reports how many keys are known to be deleted. It does not wait for its
+ * audit line, so only the job needs the catalog.
  */
-public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int timeoutMs) {
-  private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
+public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, DeletionJob jobs) {
+  private static final Logger LOG = LoggerFactory.getLogger(PrefixDeletion.class);
+  private static final Set<String> PARAMETERS = Set.of("prefix", "confirm", "online");
 
   /** The confirmation for an empty prefix, which matches every key of the tenant. */
   private static final String ALL = "*";
@@ -50,43 +62,99 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
       throw invalid("name a key in the path, or a prefix in the query");
     }
     requireConfirmation(prefix, query);
-    if (query.ambiguous().containsAll(PARAMETERS)) {
+    if (query.ambiguous().containsAll(Set.of("prefix", "confirm"))) {
       throw invalid(
           "nothing was deleted: the + in the prefix can mean a plus sign or a space; "
               + RawQuery.PLUS_REMEDY);
     }
     ScanRange range = ScanRange.ofPrefix(prefix, true, false);
     Authorizer.requireWrite(caller, range.start(), range.end());
-    TenantRoute tenant = plane.dispatcher().routing().table().tenant(caller.tenantId());
     long receivedMs = plane.dispatcher().timer().clusterTimeMs();
-    RequestKey requestKey = RequestKey.of(caller, exchange);
+    RequestKey request = RequestKey.of(caller, exchange);
     Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
+    KeyRange keys = new KeyRange(range.start(), range.end());
     UndoPosition undo = new UndoPosition();
-    RangeDeletion deletion =
+    RangeDeletion steps =
         new RangeDeletion(
-            plane,
-            exchange,
-            requestKey::part,
-            new KeyRange(range.start(), range.end()),
-            (step, shard) -> undo.add(shard, step));
-    deletion
-        .run(0, tenant.shards(), timeoutMs)
-        .map(finished ->
-            undo.revisions(
-                Objects.requireNonNullElse(
-                    plane.dispatcher().routing().table().find(caller.tenantId()), tenant)))
-        .andThen(ended -> {
-          String result = ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code();
+            plane, exchange, request::part, keys, (step, shard) -> undo.add(shard, step));
+    boolean isOnline =
+        query.flag("online") || !plane.dispatcher().routing().table().hasSafeDefaults();
+    Future<Deleted> deletion =
+        isOnline
+            ? steps
+                .run(0, route(request).shards(), jobs.timeoutMs())
+                .map(_ -> new Deleted(steps.deleted(), undo.revisions(route(request))))
+            : transact(request, keys)
+                .recover(failure ->
+                    DeletionJob.isTooLarge(failure)
+                        ? jobs.run(actor, request, keys)
+                        : Future.failedFuture(failure));
+    deletion.onComplete(
+        done -> {
+          journal.prefixDeleted(
+              actor, prefix, "ok", done.keys(), new PriorState(receivedMs, done.before()));
+          respond(exchange, done);
+        },
+        failure -> {
+          QuorateException error = Problems.errorOf(failure);
           journal.prefixDeleted(
               actor,
               prefix,
-              result,
-              deletion.deleted(),
-              new PriorState(receivedMs, ended.succeeded() ? ended.result() : Map.of()));
-        })
-        .onComplete(
-            revisions -> respond(exchange, deletion.deleted(), revisions),
-            failure -> fail(exchange, deletion.deleted(), Problems.errorOf(failure)));
+              error.code().code(),
+              steps.deleted(),
+              new PriorState(receivedMs, Map.of()));
+          exchange.problem(
+              error.code(),
+              error.detail()
+                  + (isOnline
+                      ? "; " + steps.deleted() + " or more keys were deleted; retry for the rest"
+                      : ""),
+              new JsonObject().put("deleted", steps.deleted()));
+        });
+  }
+
+  private TenantRoute route(RequestKey request) {
+    return plane.dispatcher().routing().table().tenant(request.tenantId());
+  }
+
+  private Future<Deleted> transact(RequestKey request, KeyRange keys) {
+    Txn txn =
+        new Txn(
+            List.of(), List.of(new TxnStep.DeleteRange(keys.start(), keys.end(), true)), List.of());
+    return plane
+        .dispatcher()
+        .transact(request.only(), txn, plane.deadline())
+        .map(Refusals::committed)
+        .compose(committed -> {
+          int count =
+              Math.toIntExact(((StepResult.Deleted) committed.results().getFirst()).count());
+          return Future.succeededFuture()
+              .compose(_ -> before(request, txn, committed, count))
+              .otherwise(failure -> {
+                LOG.debug(
+                    "position before a deletion not found tenant={}", request.tenantId(), failure);
+                return Map.of();
+              })
+              .map(position -> new Deleted(count, position));
+        });
+  }
+
+  /** Each group's last revision without a committed transaction. */
+  private Future<Map<String, Long>> before(
+      RequestKey request, Txn txn, Outcome.Committed committed, int count) {
+    TenantRoute tenant = route(request);
+    if (committed.transactionId() != 0) {
+      return new WholePosition(
+              plane.dispatcher(), request.tenantId(), tenant.layout(-1), plane.deadline())
+          .without(committed.transactionId());
+    }
+    UndoPosition undo = new UndoPosition();
+    txn.shards(tenant.shards()).stream()
+        .forEach(shard -> undo.add(shard, new Outcome.Deleted(committed.revision(), count, false)));
+    Map<String, Long> position = undo.revisions(tenant);
+    // A prefix with a tag is in one shard, and the other groups have no revision here.
+    position.values().removeIf(revision -> revision == Long.MAX_VALUE);
+    return Future.succeededFuture(position);
   }
 
   private static void requireConfirmation(byte[] prefix, RawQuery query) {
@@ -101,17 +169,10 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
     }
   }
 
-  private static void respond(Exchange exchange, long deleted, Map<String, Long> revisionsBefore) {
-    if (exchange.open()) {
-      exchange.response().putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore).text());
+  private static void respond(Exchange exchange, Deleted done) {
+    if (exchange.open() && !done.before().isEmpty()) {
+      exchange.response().putHeader("Quorate-Undo-Position", Positions.of(done.before()).text());
     }
-    exchange.json(new JsonObject().put("deleted", deleted));
-  }
-
-  private static void fail(Exchange exchange, long deleted, QuorateException error) {
-    exchange.problem(
-        error.code(),
-        error.detail() + "; " + deleted + " or more keys were deleted; retry for the rest",
-        new JsonObject().put("deleted", deleted));
+    exchange.json(new JsonObject().put("deleted", done.keys()));
   }
 }

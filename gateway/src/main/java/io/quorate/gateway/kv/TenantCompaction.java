@@ -26,11 +26,17 @@ import java.util.TreeMap;
  * Compacts a tenant's history in its groups, and in the groups that had its shards earlier. Each
  * group decides alone which part of its own history can be read. On its event loop only.
  *
+ * @param action one of the compactions
  * @param revision from which on the history is kept; 0 for the current one
  * @param raiseTo a revision that the groups first move ahead to; 0 for none
  */
 public record TenantCompaction(
-    Dispatcher dispatcher, RequestKey requestKey, long revision, long raiseTo, long deadlineNanos)
+    Dispatcher dispatcher,
+    RequestKey requestKey,
+    Action action,
+    long revision,
+    long raiseTo,
+    long deadlineNanos)
     implements TenantWideWrite.Request {
 
   /** Returns for each group a revision from which on the tenant's keys can be read. */
@@ -74,7 +80,7 @@ public record TenantCompaction(
 
   @Override
   public Operation at(int shard) {
-    return new Operation.Revise(requestKey.tenantId(), shard, 0, Action.COMPACT, revision);
+    return new Operation.Revise(requestKey.tenantId(), shard, 0, action, revision);
   }
 
   @Override
@@ -116,7 +122,8 @@ public record TenantCompaction(
         long upTo = revision == 0 ? all : Math.min(revision, all);
         replies.add(
             dispatcher
-                .compactAtFormerOwner(requestKey.tenantId(), former.shards(), upTo, deadlineNanos)
+                .compactAtFormerOwner(
+                    requestKey.tenantId(), former.shards(), action, upTo, deadlineNanos)
                 .map(TenantCompaction::requireCompacted));
       }
     }

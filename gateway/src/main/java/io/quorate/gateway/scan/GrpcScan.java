@@ -61,7 +61,7 @@ public final class GrpcScan {
 
   private static @Nullable ReadPoint readPoint(ScanRequest request, LoopTimer timer) {
     if (request.getBefore().isEmpty()) {
-      return ScanMessages.isSnapshot(request) ? new ReadPoint.Snapshot() : null;
+      return ScanMessages.isSnapshot(request) ? new ReadPoint.Snapshot(true) : null;
     }
     if (request.getStale() || request.getSnapshot()) {
       throw QuorateException.invalidField("before", "can't be combined with stale or snapshot");

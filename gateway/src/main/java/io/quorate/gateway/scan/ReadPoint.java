@@ -94,8 +94,12 @@ sealed interface ReadPoint {
   Future<Chosen> choose(
       Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos);
 
-  /** One current instant in all groups: a consistent cut. */
-  record Snapshot() implements ReadPoint {
+  /**
+   * One current instant in all groups: a consistent cut.
+   *
+   * @param isRequested false if the gateway has chosen it, so that later pages don't name it
+   */
+  record Snapshot(boolean isRequested) implements ReadPoint {
     @Override
     public Future<Chosen> choose(
         Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos) {

@@ -11,6 +11,7 @@ import io.quorate.gateway.http.MediaTypes;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.model.access.Authorizer;
 import io.quorate.model.access.Principal;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.model.scan.ScanRange;
 import io.quorate.model.watch.Positions;
 import io.quorate.proto.auth.Permission;
@@ -122,7 +123,12 @@ public final class ScanRoute {
             hasDetails,
             (int) query.number("limit", 1, Limits.MAX_SCAN_ROWS, DEFAULT_LIMIT),
             token == null ? null : PageToken.decode(token, caller.tenantId(), fingerprint),
-            point,
+            query.text("consistency") == null
+                    && point == null
+                    && token == null
+                    && spansGroups(caller, range)
+                ? new ReadPoint.Snapshot(false)
+                : point,
             plane.deadline());
     if (MediaTypes.accepts(exchange.request(), MediaTypes.NDJSON)) {
       if (!listing.isPlain() || hasDetails) {
@@ -295,6 +301,13 @@ public final class ScanRoute {
     }
   }
 
+  /** Only then can a linearizable scan show a state that never existed. */
+  private boolean spansGroups(Principal caller, ScanRange range) {
+    RoutingTable table = plane.dispatcher().routing().table();
+    return table.hasSafeDefaults()
+        && table.tenant(caller.tenantId()).layout(range.start(), range.end()).groups().size() > 1;
+  }
+
   private @Nullable ReadPoint readPoint(RawQuery query) {
     String before = query.text("before");
     String consistency = query.text("consistency");
@@ -306,6 +319,6 @@ public final class ScanRoute {
       throw invalidField(
           "before", "can't be combined with consistency=snapshot, which reads the present");
     }
-    return new ReadPoint.Snapshot();
+    return new ReadPoint.Snapshot(true);
   }
 }

@@ -238,7 +238,7 @@ public final class Scanner {
   /** Identifies a scan in its tokens: a snapshot scan can't continue from another scan's token. */
   static long fingerprint(ScanRange range, @Nullable ReadPoint point, Listing listing) {
     long hash = range.fingerprint() ^ listing.fingerprint();
-    return point instanceof ReadPoint.Snapshot ? ~hash : hash;
+    return point instanceof ReadPoint.Snapshot(boolean isRequested) && isRequested ? ~hash : hash;
   }
 
   private static QuorateException moved() {

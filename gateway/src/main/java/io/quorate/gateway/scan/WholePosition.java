@@ -12,6 +12,9 @@ import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * the first number that one of its groups lacks. It goes back, and not forward, so that an undo
  * never includes the change that it is meant to undo. Used on one event loop.
  */
-record WholePosition(Dispatcher dispatcher, int tenantId, ShardLayout layout, long deadlineNanos) {
+public record WholePosition(
+    Dispatcher dispatcher, int tenantId, ShardLayout layout, long deadlineNanos) {
   Future<ReadPoint.Chosen> before(ReadPoint.Chosen chosen) {
     List<Future<ReadResult.CommitPoint>> described =
         layout.groups().stream()
@@ -52,6 +56,30 @@ record WholePosition(Dispatcher dispatcher, int tenantId, ShardLayout layout, lo
                     chosen.asOf());
               });
         });
+  }
+
+  /** Each group's last revision before a committed transaction, which it names by its number. */
+  public Future<Map<String, Long>> without(long number) {
+    List<Future<ReadResult.CommitPoint>> points =
+        layout.groups().stream()
+            .map(group ->
+                dispatcher
+                    .scan(
+                        group.group(),
+                        new ReadOperation.TenantState(
+                            tenantId, group.shards()[0], layout.epoch(), false),
+                        false,
+                        deadlineNanos)
+                    .map(result -> Refusals.expect(ReadResult.TenantState.class, result).revision())
+                    .compose(current -> read(group, layout.epoch(), current, number - 1)))
+            .toList();
+    return Future.all(points)
+        .map(_ ->
+            IntStream.range(0, points.size())
+                .boxed()
+                .collect(
+                    Collectors.toMap(
+                        layout.groupIds()::get, i -> points.get(i).result().revision())));
   }
 
   /**

@@ -36,6 +36,7 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.kv.BatchRoute;
 import io.quorate.gateway.kv.CompactRoute;
+import io.quorate.gateway.kv.DeletionJob;
 import io.quorate.gateway.kv.GrpcHistory;
 import io.quorate.gateway.kv.GrpcKv;
 import io.quorate.gateway.kv.HistoryRoute;
@@ -82,6 +83,7 @@ final class DataServices {
   private final CatalogClient catalog;
   private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
+  private final DeletionJob deletionJobs;
   private final BufferBudget requestBudget;
   private final HealthProbes health;
   private final GrpcHealth grpcHealth;
@@ -119,6 +121,7 @@ final class DataServices {
             limits.requestTimeoutMs());
     this.catalog = catalog;
     this.deletions = deletions;
+    this.deletionJobs = new DeletionJob(dispatcher, catalog, limits.prefixDeleteTimeoutMs());
     this.transactions = new TxnRoute(plane, deletions);
     this.watches =
         new WatchHub(
@@ -153,10 +156,7 @@ final class DataServices {
             .on(DELETE, withoutBody(keys::delete)),
         DataRoute.of("/v1/kv", SCAN, KV_WRITE)
             .on(GET, new ScanRoute(plane)::handle)
-            .on(
-                DELETE,
-                withoutBody(
-                    new PrefixDeletion(plane, deletions, limits.prefixDeleteTimeoutMs())::handle)),
+            .on(DELETE, withoutBody(new PrefixDeletion(plane, deletions, deletionJobs)::handle)),
         DataRoute.of("/v1/history", SCAN).on(GET, new HistoryRoute(plane)::handle),
         DataRoute.of("/v1/changes", SCAN).on(GET, new ChangesRoute(plane)::handle),
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
@@ -235,6 +235,7 @@ final class DataServices {
             leases,
             watches,
             deletions,
+            deletionJobs,
             requestBudget,
             new DelayingAdmission(shared.meters(), admission, metrics, plane.dispatcher().timer()),
             parts.catalog(),

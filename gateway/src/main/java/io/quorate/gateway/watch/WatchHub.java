@@ -92,7 +92,11 @@ public final class WatchHub {
   }
 
   /** As {@link #open}, for a watch that delivers whole transactions. */
-  Future<?> openAtomic(WatchedKeys keys, WatchStart start, Runnable access, StatusSink sink) {
+  Future<?> openAtomic(WatchedKeys plain, WatchStart start, Runnable access, StatusSink sink) {
+    WatchedKeys keys =
+        dispatcher.routing().table().hasSafeDefaults()
+            ? new WatchedKeys(plain.tenantId(), plain.start(), plain.end(), plain.filter().atomic())
+            : plain;
     if (keys.filter().transactions()) {
       return Future.failedFuture(
           QuorateException.invalidField("atomic", "excludes 'transactions'"));

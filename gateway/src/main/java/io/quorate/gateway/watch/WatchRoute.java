@@ -73,11 +73,11 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
     boolean transactions = query.flag("transactions");
     String filter = query.text("filter");
     if (filter == null) {
-      return new ChangeFilter(true, true, previous, transactions);
+      return new ChangeFilter(true, true, previous, transactions, false);
     }
     return switch (filter) {
-      case "put" -> new ChangeFilter(true, false, previous, transactions);
-      case "delete" -> new ChangeFilter(false, true, previous, transactions);
+      case "put" -> new ChangeFilter(true, false, previous, transactions, false);
+      case "delete" -> new ChangeFilter(false, true, previous, transactions, false);
       default ->
           throw invalidField("filter", "must be put or delete: the kind of event to receive");
     };

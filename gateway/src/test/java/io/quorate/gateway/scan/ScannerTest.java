@@ -65,7 +65,7 @@ final class ScannerTest {
   void aSnapshotScanReadsAtACutEvenIfTheFirstRequestForItIsLost() {
     World world = new World(3, new SplittableRandom(1)).withHistory();
     world.lostCuts = 1;
-    Scanner scanner = world.scanner(new ReadPoint.Snapshot());
+    Scanner scanner = world.scanner(new ReadPoint.Snapshot(true));
 
     assertThat(world.read(scanner).result().rows()).hasSize(20);
     assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(NOW_MS));
@@ -119,7 +119,7 @@ final class ScannerTest {
     assertThat(world.read(world.scanner(null)).result().rows()).hasSize(40);
     assertThat(world.compactions).isNegative();
     world.compactions = 1;
-    assertThat(world.read(world.scanner(new ReadPoint.Snapshot())).result().rows()).hasSize(20);
+    assertThat(world.read(world.scanner(new ReadPoint.Snapshot(true))).result().rows()).hasSize(20);
     world.compactions = 1;
     assertThat(Problems.codeOf(world.read(world.scanner(PAST)).cause()))
         .isEqualTo(ErrorCode.REVISION_COMPACTED);
@@ -142,7 +142,7 @@ final class ScannerTest {
         .isEqualTo(ErrorCode.REVISION_COMPACTED);
     assertThat(world.read(world.scanner(PAST)).cause())
         .hasMessageContaining("until all nodes are upgraded");
-    assertThat(Problems.codeOf(world.read(world.scanner(new ReadPoint.Snapshot())).cause()))
+    assertThat(Problems.codeOf(world.read(world.scanner(new ReadPoint.Snapshot(true))).cause()))
         .isEqualTo(ErrorCode.UNAVAILABLE);
   }
 

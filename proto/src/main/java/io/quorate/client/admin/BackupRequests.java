@@ -430,9 +430,9 @@ public interface BackupRequests {
       summary = "Start restoring a backup over the current keys",
       description =
           "The current keys are backed up first, as the job's `saved_as`. Then keys that"
-              + " differ are written and keys not in the backup are deleted, one by one while the"
-              + " tenant is served. A tenant of etcd's API is paused instead, and restored in one step."
-              + " Keys with a lease are not changed. Works only in the cluster"
+              + " differ are written and keys not in the backup are deleted, in one step while the"
+              + " tenant is paused. A group's backup is restored key by key."
+              + " Locks are not changed. Works only in the cluster"
               + " that created the backup.",
       status = 201)
   record RestoreInPlace(
@@ -446,8 +446,12 @@ public interface BackupRequests {
       @JobPriority @Nullable String priority,
       @Schema(value = KeyMatch.PREFIXES, maxLength = 4_096) @Nullable List<String> prefixes,
       @Schema(value = KeyMatch.PATTERNS, maxLength = 4_096) @Nullable List<String> patterns,
-      @Schema("Don't pause a tenant of etcd's API. Its clients then see the keys change one by one")
-          @Nullable Boolean online)
+      @Schema(
+              "Don't pause the tenant. Its clients then see the keys change one by one, and a failure leaves a part")
+          @Nullable Boolean online,
+      @Schema(
+              "Confirms that no controller manager of Kubernetes runs. It is needed if none holds a leader lease")
+          @Nullable Boolean controllersStopped)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with at most one prefix. */
@@ -460,7 +464,7 @@ public interface BackupRequests {
       this(backup, target, at, prefix, priority, null, null);
     }
 
-    /** Creates a request that pauses a tenant of etcd's API. */
+    /** Creates a request that pauses the tenant. */
     public RestoreInPlace(
         String backup,
         String target,
@@ -469,7 +473,7 @@ public interface BackupRequests {
         @Nullable String priority,
         @Nullable List<String> prefixes,
         @Nullable List<String> patterns) {
-      this(backup, target, at, prefix, priority, prefixes, patterns, null);
+      this(backup, target, at, prefix, priority, prefixes, patterns, null, null);
     }
 
     /** Creates a request with normal priority. */
@@ -513,12 +517,14 @@ public interface BackupRequests {
       @Schema(
               "Whether to stop the cluster that made the backup, and those that were rebuilt from it, by a record in the backup store")
           @Nullable Boolean takeOver,
-      @Schema("With `take_over`: the id of a further cluster to stop") @Nullable String replaces)
+      @Schema("With `take_over`: the id of a further cluster to stop") @Nullable String replaces,
+      @Schema("With `take_over`: fail if the cluster that made the backup still runs")
+          @Nullable Boolean ifStopped)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request without a takeover. */
     public RestoreCluster(String backup, @Nullable String at, @Nullable String priority) {
-      this(backup, at, priority, null, null);
+      this(backup, at, priority, null, null, null);
     }
   }
 }

@@ -6,5 +6,5 @@ public record RestoreChanges(
     @Schema("Keys that get the backup's value or TTL") long overwritten,
     @Schema("Keys that the backup lacks, or that have expired in it") long deleted,
     @Schema(
-            "Keys that are left alone because of a lease, or that clients changed after the job began")
+            "Keys that are left alone because an old backup lacks their lease, or that clients changed after the job began")
         long skipped) {}

@@ -9,7 +9,7 @@ public record RevertInfo(
     @Schema("Keys that have their earlier value again") long restored,
     @Schema("Keys that were created later, and are deleted") long deleted,
     @Schema(
-            "Keys that were left alone because of a TTL or a lease, that were undecided, or that clients changed meanwhile")
+            "Keys that were left alone because their earlier version is lost or undecided, or because clients changed them meanwhile")
         long skipped,
     @Schema(
             value = "The time that it returns to; null if a position named the state",

@@ -68,7 +68,7 @@ public record RevertPreview(
       byte[] key,
       @Schema(
               value =
-                  "`skip`: the key has a lease, or its earlier version had a lease or, in a revert, had a TTL or was purged. `undecided`: the kept versions don't show its earlier state",
+                  "`skip`: the earlier version was purged, or is known only without its TTL or lease. `undecided`: the kept versions don't show its earlier state",
               values = {"undelete", "overwrite", "delete", "skip", "undecided"})
           String effect) {
     @Override

@@ -79,8 +79,12 @@ public interface RevertRequests {
           @Nullable Boolean skipUndecided,
       @Schema(KeyMatch.PREFIXES) @Nullable List<byte[]> prefixes,
       @Schema(KeyMatch.PATTERNS) @Nullable List<byte[]> patterns,
-      @Schema("Don't pause a tenant of etcd's API. Its clients then see the keys change one by one")
-          @Nullable Boolean online)
+      @Schema(
+              "Don't pause the tenant. Its clients then see the keys change one by one, and a failure leaves a part")
+          @Nullable Boolean online,
+      @Schema(
+              "Confirms that no controller manager of Kubernetes runs. It is needed if none holds a leader lease")
+          @Nullable Boolean controllersStopped)
       implements AdminRequest<RevertInfo> {
     /** Creates a request for one prefix or key. */
     public StartRevert(
@@ -92,7 +96,7 @@ public interface RevertRequests {
       this(prefix, key, before, onlyDeleted, skipUndecided, null, null);
     }
 
-    /** Creates a request that pauses a tenant of etcd's API. */
+    /** Creates a request that may pause the tenant. */
     public StartRevert(
         byte @Nullable [] prefix,
         byte @Nullable [] key,
@@ -101,7 +105,7 @@ public interface RevertRequests {
         @Nullable Boolean skipUndecided,
         @Nullable List<byte[]> prefixes,
         @Nullable List<byte[]> patterns) {
-      this(prefix, key, before, onlyDeleted, skipUndecided, prefixes, patterns, null);
+      this(prefix, key, before, onlyDeleted, skipUndecided, prefixes, patterns, null, null);
     }
 
     /** Creates a request that fails if a key is undecided. */

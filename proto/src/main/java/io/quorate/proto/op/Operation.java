@@ -330,6 +330,11 @@ public sealed interface Operation {
       TRACK,
       /** Rejects the tenant's reads below the revision from now on; 0 is the current revision. */
       COMPACT,
+      /**
+       * As {@link #COMPACT}, but only for etcd's reads and for watches, so that an undo still finds
+       * the history. It needs the format level {@code SAFE_DEFAULTS}.
+       */
+      COMPACT_FOR_CLIENTS,
       /** Moves the group's revision ahead to at least this one. */
       RAISE,
       /**

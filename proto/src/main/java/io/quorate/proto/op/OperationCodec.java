@@ -24,7 +24,7 @@ import java.util.List;
  * keep  (8)   = leaseId:varint
  * revoke(9)   = leaseId:varint
  * ingest(10)  = mode block                                           (see {@link SortedBlock})
- * revise(11)  = (0 (track) | 1 (compact) | 2 (raise)) revision:varint
+ * revise(11)  = (0 (track) | 1 (compact) | 2 (raise) | 3 (compact for clients)) revision:varint
  * txn  (12)   = log2Shards:u8 txn                                    (of several shards)
  * purge(16)   = names:bytes
  * mode        = 0 (overwrite) | 1 (if absent) | 2 revision:varint (if unchanged)
@@ -54,7 +54,8 @@ public final class OperationCodec {
   // The numbers in between begin a context.
   private static final int PURGE = 16;
 
-  private static final List<Action> ACTIONS = List.of(Action.TRACK, Action.COMPACT, Action.RAISE);
+  private static final List<Action> ACTIONS =
+      List.of(Action.TRACK, Action.COMPACT, Action.RAISE, Action.COMPACT_FOR_CLIENTS);
 
   private OperationCodec() {}
 

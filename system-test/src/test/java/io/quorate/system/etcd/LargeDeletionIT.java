@@ -26,6 +26,7 @@ import io.quorate.system.harness.ServerProcess;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -44,9 +45,6 @@ class LargeDeletionIT {
   private static final int MANY = Limits.MAX_TXN_RANGE_KEYS + 500;
   private static final int MIB = 1 << 20;
   private static final int LARGE_VALUES = Limits.MAX_TXN_LOADED_BYTES / MIB + 2;
-
-  /** The default of {@code limits.buffered_bytes}, of which a tenant gets half. */
-  private static final int BUFFER_MIB = 64;
 
   private static EtcdCluster etcd;
 
@@ -188,36 +186,7 @@ class LargeDeletionIT {
   }
 
   @Test
-  void aDeletionNeedsRoomInItsTenantsBuffer() throws Exception {
-    try (EtcdClient client = etcd.client()) {
-      fill(client, MANY, 10, 0);
-      client.put("large", "x".repeat(MIB));
-      byte[] head = RawHttp2.block(RawHttp2.post("/etcdserverpb.KV/Range", "application/grpc"));
-      byte[] get = RangeRequest.newBuilder().setKey(bytes("large")).build().toByteArray();
-      List<RawHttp2> stalled = new ArrayList<>();
-      try {
-        while (stalled.size() < BUFFER_MIB) {
-          RawHttp2 neverReads = new RawHttp2(etcd.url());
-          stalled.add(neverReads);
-          neverReads.open(head);
-          neverReads.send(RawHttp2.grpc(false, get), true);
-          neverReads.next(RawHttp2.HEADERS, RawHttp2.RESET);
-        }
-
-        assertThatThrownBy(() -> delete(client, plane())).hasMessageContaining("too many requests");
-        assertThat(count(client)).isEqualTo(MANY);
-      } finally {
-        for (RawHttp2 connection : stalled) {
-          connection.close();
-        }
-      }
-
-      assertThat(delete(client, plane()).getDeleted()).isEqualTo(MANY);
-    }
-  }
-
-  @Test
-  void aTransactionRunsInStepsOnlyIfARetryWouldCompleteIt() throws IOException {
+  void aLargeDeletionMustBeAloneInItsTransaction() throws IOException {
     try (EtcdClient client = tenant("guarded")) {
       fill(client, MANY, 10, 0);
       client.put("owner", "me");
@@ -231,9 +200,8 @@ class LargeDeletionIT {
       assertThatThrownBy(() -> txn(client, ifExists(key(3)).addSuccess(deletion)))
           .hasMessageContaining("nothing was changed");
       assertThat(txn(client, ifExists("absent").addSuccess(deletion)).getSucceeded()).isFalse();
-      TxnResponse response = txn(client, ifExists("absent").addSuccess(put).addFailure(deletion));
+      TxnResponse response = txn(client, TxnRequest.newBuilder().addSuccess(deletion));
 
-      assertThat(response.getSucceeded()).isFalse();
       DeleteRangeResponse deleted = response.getResponses(0).getResponseDeleteRange();
       assertThat(deleted.getDeleted()).isEqualTo(MANY);
       assertThat(deleted.getPrevKvsList().stream().map(row -> row.getKey().toStringUtf8()).toList())
@@ -254,18 +222,13 @@ class LargeDeletionIT {
 
   @Test
   void theDeathOfTheLeaderChangesNeitherTheResultNorTheCount() throws Exception {
-    try (EtcdClient client = tenant("failover");
-        var stream = client.watches()) {
+    try (EtcdClient client = tenant("failover")) {
       fill(client, LARGE_VALUES, MIB, 0);
       assertThatThrownBy(() -> delete(client, plane().setPrevKv(true)))
           .hasMessageContaining("nothing was changed. Delete without prev_kv");
       ServerProcess leader = etcd.cluster().node(etcd.cluster().admin().group("g1").leader());
-      watch(stream);
 
-      var deletion =
-          CompletableFuture.supplyAsync(
-              () -> delete(client, plane()), Thread.ofPlatform().daemon()::start);
-      stream.next();
+      var deletion = beginDeletion(client);
       leader.kill();
       try {
         assertThat(deletion.get().getDeleted()).isEqualTo(LARGE_VALUES);
@@ -278,24 +241,14 @@ class LargeDeletionIT {
   }
 
   @Test
-  void aFailureInTheMiddleSaysSoAndARetryDeletesTheRest() throws Exception {
-    try (EtcdClient client = tenant("outage");
-        var stream = client.watches()) {
+  void aDeletionEndsAfterAnOutageWithoutItsClient() throws Exception {
+    try (EtcdClient client = tenant("outage")) {
       fill(client, LARGE_VALUES, MIB, 0);
       List<ServerProcess> nodes =
           etcd.cluster().nodeIds().stream().map(etcd.cluster()::node).toList();
-      watch(stream);
-
-      var deletion =
-          CompletableFuture.supplyAsync(
-              () -> delete(client, plane()), Thread.ofPlatform().daemon()::start);
-      stream.next();
-      stream.next(); // The second step proves that the gateway has the result of the first.
-      nodes.forEach(ServerProcess::killAtOnce);
-      try {
-        assertThatThrownBy(deletion::get)
-            .hasMessageContaining("UNAVAILABLE: quorate: the deletion stopped after")
-            .hasMessageContaining("repeat the request");
+      try (EtcdClient impatient = client.another().signIn("outage/ann", EtcdCluster.PASSWORD)) {
+        var _ = beginDeletion(impatient);
+        nodes.forEach(ServerProcess::killAtOnce);
       } finally {
         for (ServerProcess node : nodes) {
           node.kill();
@@ -304,10 +257,29 @@ class LargeDeletionIT {
         etcd.cluster().awaitServing();
       }
 
-      long left = count(client);
-      assertThat(left).isBetween(1L, LARGE_VALUES - 2L);
-      assertThat(delete(client, plane()).getDeleted()).isEqualTo(left);
-      assertThat(count(client)).isZero();
+      assertThat(Await.value("the pause ends", Await.PATIENCE, () -> count(client))).isZero();
     }
+  }
+
+  /** Returns once the deletion has paused its tenant. */
+  private static CompletableFuture<DeleteRangeResponse> beginDeletion(EtcdClient client)
+      throws Exception {
+    long before = pauses();
+    var deletion =
+        CompletableFuture.supplyAsync(
+            () -> delete(client, plane()), Thread.ofPlatform().daemon()::start);
+    Await.until("the tenant is paused", LargeDeletionIT::pauses, now -> now > before);
+    return deletion;
+  }
+
+  private static long pauses() throws IOException {
+    long lines = 0;
+    for (String id : etcd.cluster().nodeIds()) {
+      lines +=
+          Files.readAllLines(etcd.cluster().node(id).log()).stream()
+              .filter(line -> line.contains("tenant paused"))
+              .count();
+    }
+    return lines;
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.model.lease.LeaseGrant;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Operation;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -143,7 +144,10 @@ final class RetriedRequests {
       case GRANT, GRANT_AGAIN ->
           leases.grant(key, new LeaseGrant(3_000, leaseId, null), deadlineNanos);
       case REVOKE -> leases.revoke(key, leaseId, deadlineNanos);
-      case COMPACT -> new TenantCompaction(dispatcher, key, 0, 0, deadlineNanos).run();
+      case COMPACT ->
+          new TenantCompaction(
+                  dispatcher, key, Operation.Revise.Action.COMPACT, 0, 0, deadlineNanos)
+              .run();
     };
   }
 }

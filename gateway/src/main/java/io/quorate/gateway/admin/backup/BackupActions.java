@@ -32,8 +32,12 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Actions on backups, which nodes keep in their backup store. */
@@ -54,7 +58,7 @@ public record BackupActions(
                 options(call, call.request().priority(), call.request().keep())
                     .setGroup(call.request().group())));
     routes.serve(ListBackups.class, call -> list(call.caller()));
-    routes.serve(GetBackup.class, call -> find(call, call.request().backup()));
+    routes.serve(GetBackup.class, call -> findSource(call, call.request().backup()));
     routes.serve(
         VerifyBackup.class,
         call ->
@@ -66,10 +70,25 @@ public record BackupActions(
     routes.serve(AcceptBackup.class, this::accept);
   }
 
+  /** The backups that the caller can restore, newest first. */
   Future<List<BackupInfo>> list(Principal caller) {
+    if (caller.isStaff()) {
+      return client.backups(Methods.NODE_LIST_BACKUPS, "", "");
+    }
     return client
-        .backups(Methods.NODE_LIST_BACKUPS, "", caller.isStaff() ? "" : caller.tenant())
-        .map(all -> all.stream().filter(backup -> isOf(caller, backup)).toList());
+        .backups(Methods.NODE_LIST_BACKUPS, "", caller.tenant())
+        .compose(own ->
+            client
+                .backups(Methods.NODE_LIST_BACKUPS, "", Principal.SYSTEM_TENANT)
+                .map(ofCluster ->
+                    Stream.concat(
+                            own.stream().filter(backup -> isOf(caller, backup)),
+                            ofCluster.stream().flatMap(backup -> partOf(caller, backup).stream()))
+                        .sorted(
+                            Comparator.comparing(
+                                    (BackupInfo backup) -> Instant.parse(backup.createdAt()))
+                                .reversed())
+                        .toList()));
   }
 
   private Future<BackupInfo> delete(Call<DeleteBackup> call) {
@@ -114,24 +133,48 @@ public record BackupActions(
    */
   private boolean isOf(Principal caller, BackupInfo backup) {
     return caller.isStaff()
-        || (catalogs.tenant(caller.tenantId()).filter(own -> own.getRemoveAtMs() == 0).isPresent()
-            && BackupOwners.isOf(
-                backup,
-                catalogs.current().getCluster().getClusterId(),
-                caller.tenant(),
-                caller.tenantId()));
+        || (exists(caller)
+            && BackupOwners.isOf(backup, clusterId(), caller.tenant(), caller.tenantId()));
   }
 
-  /** Looks up a backup. To an owner, another tenant's backup is reported as not found. */
-  Future<BackupInfo> find(Call<?> call, String backupId) {
+  private Optional<BackupInfo> partOf(Principal caller, BackupInfo backup) {
+    return BackupOwners.partOf(backup, clusterId(), caller.tenant(), caller.tenantId())
+        .filter(_ -> exists(caller));
+  }
+
+  private boolean exists(Principal caller) {
+    return catalogs.tenant(caller.tenantId()).filter(own -> own.getRemoveAtMs() == 0).isPresent();
+  }
+
+  private String clusterId() {
+    return catalogs.current().getCluster().getClusterId();
+  }
+
+  /** Looks up a backup to restore. Of the cluster's backup, an owner gets their tenant's part. */
+  Future<BackupInfo> findSource(Call<?> call, String backupId) {
     return client
         .backups(Methods.NODE_LIST_BACKUPS, backupId)
+        .map(found ->
+            isOf(call.caller(), found.getFirst())
+                ? found.getFirst()
+                : partOf(call.caller(), found.getFirst())
+                    .orElseThrow(() ->
+                        ErrorCode.BACKUP_NOT_FOUND.error(
+                            "there is no backup "
+                                + backupId
+                                + "; `quorate backup list` lists them")));
+  }
+
+  /** Looks up a whole backup. To an owner, another tenant's backup is reported as not found. */
+  Future<BackupInfo> find(Call<?> call, String backupId) {
+    return findSource(call, backupId)
         .map(found -> {
-          if (!isOf(call.caller(), found.get(0))) {
-            throw ErrorCode.BACKUP_NOT_FOUND.error(
-                "there is no backup " + backupId + "; `quorate backup list` lists them");
+          if (!call.caller().isStaff() && found.parts().isEmpty()) {
+            throw ErrorCode.PERMISSION_DENIED.error(
+                "backup %s is of the whole cluster, so you can only restore your tenant from it"
+                    .formatted(backupId));
           }
-          return found.get(0);
+          return found;
         });
   }
 

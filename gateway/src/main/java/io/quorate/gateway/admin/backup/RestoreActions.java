@@ -86,7 +86,7 @@ public record RestoreActions(
                   restore.setWarning(Objects.requireNonNullElse(choice.warning(), ""));
                   return choice.backup();
                 })
-            : backups.find(call, named);
+            : backups.findSource(call, named);
     return found.compose(backup -> {
       String source =
           isStaff && request.source() != null
@@ -130,6 +130,7 @@ public record RestoreActions(
     RestoreInPlaceRequest.Builder restore =
         RestoreInPlaceRequest.newBuilder()
             .setOnline(Boolean.TRUE.equals(request.online()))
+            .setControllersStopped(Boolean.TRUE.equals(request.controllersStopped()))
             .setPriority(BackupActions.priority(call, request.priority()))
             .setUntilMs(untilMs(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
@@ -138,7 +139,7 @@ public record RestoreActions(
         .ifPresent(keys -> restore.setSelected(keys.selected()).setPrefix(keys.commonPrefix()));
     return backups
         .requireBelowLimit(call.caller())
-        .compose(isBelow -> backups.find(call, request.backup()))
+        .compose(isBelow -> backups.findSource(call, request.backup()))
         .compose(backup -> {
           RestoreChecks.requireTarget(request.target(), backup, backups.catalogs().current());
           restore.mergeFrom(RestoreRequests.inPlace(backup, request.target()).build());
@@ -160,7 +161,10 @@ public record RestoreActions(
     }
     if (takesOver) {
       FormatLevel.FLEET.require(backups.catalogs().current(), "a takeover");
-      restore.getTakeoverBuilder().setReplacedId(Objects.requireNonNullElse(replaces, ""));
+      restore
+          .getTakeoverBuilder()
+          .setReplacedId(Objects.requireNonNullElse(replaces, ""))
+          .setIfStopped(Boolean.TRUE.equals(call.request().ifStopped()));
     }
     return views
         .get()

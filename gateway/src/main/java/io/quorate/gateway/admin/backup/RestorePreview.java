@@ -47,7 +47,7 @@ public record RestorePreview(
         PlanRestore.class,
         call ->
             backups
-                .find(call, call.request().backup())
+                .findSource(call, call.request().backup())
                 .compose(backup -> planIfUsable(call, backup)));
   }
 

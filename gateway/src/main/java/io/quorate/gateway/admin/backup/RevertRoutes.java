@@ -26,6 +26,7 @@ import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.model.access.Authorizer;
 import io.quorate.model.access.Principal;
+import io.quorate.model.audit.PriorState;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.EtcdTenants;
 import io.quorate.model.catalog.FormatLevel;
@@ -42,6 +43,7 @@ import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -140,6 +142,7 @@ public record RevertRoutes(
         .map(resolved ->
             resolved.toBuilder()
                 .setOnline(Boolean.TRUE.equals(request.online()))
+                .setControllersStopped(Boolean.TRUE.equals(request.controllersStopped()))
                 .setSkipUndecided(
                     (resolved.hasKept() || resolved.hasFallback())
                         && Boolean.TRUE.equals(request.skipUndecided()))
@@ -191,14 +194,39 @@ public record RevertRoutes(
     if (Positions.looksLike(before) || TimeSpan.parseMs(before.strip()).isPresent()) {
       return scans.resolve(scope, before);
     }
+    Instant time = TimeText.parse("before", before, clock.millis());
     return new DeletionLookup(new AuditReader(client))
-        .at(TimeText.parse("before", before, clock.millis()), scope)
+        .at(time, scope)
         .compose(deletion ->
-            deletion
+            deletion.isPresent()
+                ? Future.succeededFuture(deletion)
+                : beforePause(time.toEpochMilli(), scope))
+        .compose(prior ->
+            prior
                 .map(start ->
                     scans.resolve(
                         scope.toBuilder().setAsOfMs(start.timeMs()).build(), start.text()))
                 .orElseGet(() -> scans.resolve(scope, before)));
+  }
+
+  /**
+   * The writes of a pause are one change, so the time of any of them names the state before all.
+   */
+  private Future<Optional<PriorState>> beforePause(long timeMs, RevertScope scope) {
+    return client
+        .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
+        .map(jobs ->
+            jobs.stream()
+                .filter(job ->
+                    RevertJob.reverts(job, scope.getTenantId()) && job.getRevert().getCommitting())
+                .filter(job ->
+                    job.getRevert().getPausedAtCount() > 0
+                        && job.getRevert().getPausedAtMs() <= timeMs
+                        && timeMs <= job.getEndedAtMs())
+                .findFirst()
+                .map(job ->
+                    new PriorState(
+                        job.getRevert().getPausedAtMs(), job.getRevert().getPausedAtMap())));
   }
 
   private Future<List<RevertInfo>> list(Principal caller) {
@@ -212,6 +240,7 @@ public record RevertRoutes(
   private static boolean maySee(Principal caller, JobRecord job) {
     RevertScope scope = job.getRevert().getScope();
     return RevertJob.reverts(job, caller.tenantId())
+        && !scope.hasDeletion()
         && RevertWorks.parts(scope).stream()
             .allMatch(part ->
                 caller.data().write().covers(RevertWorks.start(part), RevertWorks.end(part)));

@@ -190,7 +190,8 @@ public final class ReadFrames {
               | (filter.puts() ? 0 : 2)
               | (filter.deletes() ? 0 : 4)
               | (filter.previousValues() ? 8 : 0)
-              | (filter.transactions() ? 16 : 0));
+              | (filter.transactions() ? 16 : 0)
+              | (filter.isAtomic() ? 32 : 0));
     } else if (operation instanceof ReadOperation.Lease lease) {
       LeaseFrames.write(lease, out.u8(LEASE));
     } else if (operation instanceof ReadOperation.Leases leases) {
@@ -327,7 +328,7 @@ public final class ReadFrames {
     int maxBytes = in.boundedVarint("maxBytes", Limits.MAX_FRAME_BYTES);
     int waitMs = in.boundedVarint("waitMs", Limits.MAX_WATCH_WAIT_MS);
     int flags = in.u8();
-    if (flags > 31) {
+    if (flags > 63) {
       throw new MalformedException("changes with flags " + flags);
     }
     return new ReadOperation.Changes(
@@ -338,7 +339,12 @@ public final class ReadFrames {
         after,
         start,
         end,
-        new ChangeFilter((flags & 2) == 0, (flags & 4) == 0, (flags & 8) != 0, (flags & 16) != 0),
+        new ChangeFilter(
+            (flags & 2) == 0,
+            (flags & 4) == 0,
+            (flags & 8) != 0,
+            (flags & 16) != 0,
+            (flags & 32) != 0),
         maxBytes,
         waitMs);
   }

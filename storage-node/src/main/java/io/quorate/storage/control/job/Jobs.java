@@ -32,7 +32,7 @@ public final class Jobs {
   /** The result of a job that has missed its deadline. */
   public static final String OVERDUE = ErrorCode.DEADLINE_EXCEEDED.code();
 
-  private static final int KEPT_JOBS = 1_000;
+  public static final int KEPT_JOBS = 1_000;
 
   /** The kinds depend on this class, so it finds them as services. */
   private static final List<JobKind> KINDS =

@@ -408,7 +408,8 @@ final class Applier {
 
   private boolean isByHolder(Operation deletion) {
     if (ownership.pause(deletion.tenantId()).isActive()) {
-      return true;
+      // A large deletion begins only when it is decided, so no rollback needs its values.
+      return !(deletion instanceof Operation.DeleteRange);
     } else if (context.kind() == WriteContext.Kind.CHANGE) {
       Author author = context.author();
       return author != null && holds.byJob().containsKey(author.jobId());
@@ -633,7 +634,7 @@ final class Applier {
   }
 
   private CommandResult pause(Command.Pause pause) {
-    if (pauses.apply(pause, ownership, holds, position())) {
+    if (pauses.apply(pause, ownership, holds, transactions.open(), position())) {
       revision++;
       ownership = ownership.withPauses(pauses.records());
       if (pause.step() == Command.Pause.Step.COMMIT_AND_COMPACT) {

@@ -347,7 +347,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         applyEntry(run, answers);
         if (deletions().discards() > discards) {
           dropHistory();
-        } else if (disk.isInReserve() && checkpoints.backlog().mayHaveGarbage()) {
+        } else if (disk.isInReserve()
+            && checkpoints.backlog().mayHaveGarbage()
+            && checkpoints.failure().isEmpty()) {
           publish();
           reclaimSpace();
         }

@@ -193,7 +193,12 @@ public sealed interface Command {
       COMMIT_AND_COMPACT(3),
       /** Rejects the job's further writes, so that the leader can undo the earlier ones. */
       ROLL_BACK(4),
-      END_ROLLBACK(5);
+      END_ROLLBACK(5),
+      /**
+       * As {@link #COMMIT}, but watches continue with the job's changes, unless they are atomic. It
+       * needs the format level {@code SAFE_DEFAULTS}.
+       */
+      COMMIT_AND_DELIVER(6);
 
       final int code;
 

@@ -85,10 +85,11 @@ record KeptDifferenceReader(
   private String effect(byte[] key, MvccStore.KeyVersion row) {
     Version earlier = row.version();
     Version current = view.get(row.key(), revision);
+    long nowMs = Math.max(1, clock.nowMs(view.position()));
     RevertEffect effect =
         RevertEffect.of(
-            earlier.isDeleted() ? null : earlier.entry(key, 0),
-            current == null ? null : current.entry(key, 0),
+            earlier.isDeleted() ? null : earlier.entry(key, nowMs),
+            current == null ? null : current.entry(key, nowMs),
             read.onlyDeleted());
     return effect == RevertEffect.SKIP && KeptState.isUndecided(earlier)
         ? RevertEffect.UNDECIDED

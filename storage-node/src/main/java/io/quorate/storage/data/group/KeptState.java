@@ -26,7 +26,7 @@ public final class KeptState {
       new MvccStore.ScanBudget(64, 2 << 10, true, false);
   private static final Version ABSENT = Version.tombstone(0);
 
-  // A revert skips a key whose earlier version expires, and so skips both of these.
+  // Kept versions have no deadlines or leases. A revert skips both of these placeholders.
   private static final Version TEMPORARY = new Version(0, 0, 1, 1, 0, new byte[0]);
   private static final Version UNDECIDED = new Version(0, 0, 1, Long.MAX_VALUE, 0, new byte[0]);
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes reads on the published state. Thread-safe; the caller ensures that the state is fresh.
@@ -101,7 +102,7 @@ final class ReadExecutor {
         }
         boolean isCurrentGet = operation instanceof ReadOperation.Get && operation.revision() == 0;
         ReadResult result =
-            read(isCurrentGet ? view : view.redacted(), operation, maxBytes, false, unreturned);
+            read(isCurrentGet ? view : view.redacted(), operation, maxBytes, null, unreturned);
         if (!isStale
             && operation instanceof ReadOperation.Scan
             && operation.revision() == 0
@@ -141,14 +142,18 @@ final class ReadExecutor {
         && view.transactions().blocks(operation.tenantId(), KeyLocks.of(operation));
   }
 
+  /**
+   * @param ofEtcd the read around this one, which only etcd's API sends
+   */
   private ReadResult read(
       StateView view,
       ReadOperation operation,
       int maxBytes,
-      boolean isContinued,
+      ReadOperation.@Nullable WithRevision ofEtcd,
       LongConsumer unreturned) {
+    boolean isContinued = ofEtcd != null && ofEtcd.isContinued();
     if (operation instanceof ReadOperation.WithRevision wrapped) {
-      ReadResult result = read(view, wrapped.read(), maxBytes, wrapped.isContinued(), unreturned);
+      ReadResult result = read(view, wrapped.read(), maxBytes, wrapped, unreturned);
       return result instanceof ReadResult.Refused
           ? result
           : new ReadResult.AtRevision(
@@ -193,11 +198,14 @@ final class ReadExecutor {
               compact,
               windows.oldestReadable(view, operation.tenantId(), Math.max(wanted, compact)));
       revision = history.retained(wanted, oldest);
-      long ownCompact = isContinued ? 0 : history.record().compactRevision();
+      long ownCompact =
+          ofEtcd == null
+              ? history.record().erasedRevision()
+              : isContinued ? 0 : history.record().compactRevision();
       if (revision == RevisionHistory.COMPACTED && wanted >= Math.max(oldest, ownCompact)) {
         return refused(
             ErrorCode.REVISION_COMPACTED,
-            "revision %s lies within the writes of a restore or a revert; read before or after that job"
+            "revision %s lies within the writes of a restore, a revert or a large deletion; read before or after that job"
                 .formatted(wanted));
       } else if (revision == RevisionHistory.COMPACTED || wanted < ownCompact) {
         boolean isAtFormerOwner =
@@ -239,7 +247,7 @@ final class ReadExecutor {
   /** The highest of the limits that the group, the tenant's window and its own compaction set. */
   private long oldestReadable(StateView view, int tenantId) {
     long compact = view.compactRevision(tenantId);
-    long ownCompact = RevisionHistory.of(view, tenantId).record().compactRevision();
+    long ownCompact = RevisionHistory.of(view, tenantId).record().erasedRevision();
     return Math.max(Math.max(compact, ownCompact), windows.oldestReadable(view, tenantId, compact));
   }
 

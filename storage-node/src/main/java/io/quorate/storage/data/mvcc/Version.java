@@ -1,6 +1,7 @@
 package io.quorate.storage.data.mvcc;
 
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Modification;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,10 @@ public record Version(
     return withValue(NOTHING);
   }
 
-  /** What a reader gets instead of a purged version. It has expired, so no revert writes it. */
+  /**
+   * What a reader gets instead of a purged version. It has expired, and has no value, so no revert
+   * writes it.
+   */
   public Version purged() {
     return new Version(modRevision, createRevision, version, 1, 0, originRevision, stamp, PURGED);
   }
@@ -109,6 +113,18 @@ public record Version(
   public Entry entry(byte[] key, long nowMs, @Nullable Modification modified) {
     Entry.End end = Entry.End.of(expiresAtMs, leaseId, nowMs);
     return new Entry(key, value, visibleRevision(), createRevision, version, end, modified);
+  }
+
+  /** Whether the key's own TTL has passed. */
+  public boolean hasExpired(long nowMs) {
+    return expiresAtMs != 0 && expiresAtMs <= nowMs;
+  }
+
+  /** The TTL with which a put keeps this version's deadline; 0 if it has none. */
+  public long ttlMs(long nowMs) {
+    return expiresAtMs == 0
+        ? 0
+        : Math.clamp(expiresAtMs - nowMs, Limits.MIN_TTL_MS, Limits.MAX_TTL_MS);
   }
 
   /** Whether the key has a TTL or a lease. */

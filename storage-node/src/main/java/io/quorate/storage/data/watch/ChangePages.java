@@ -1,5 +1,6 @@
 package io.quorate.storage.data.watch;
 
+import io.quorate.model.job.PausingJobs;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
@@ -70,7 +71,7 @@ public final class ChangePages {
     long from;
     try {
       long oldest = view.oldestRevision(request);
-      long retained = history.retained(after == pausedUpTo ? after + 1 : after, oldest);
+      long retained = history.withSameKeys(after == pausedUpTo ? after + 1 : after, oldest);
       if (retained == RevisionHistory.COMPACTED
           && history.record().isTracked()
           && after >= compactedUpTo
@@ -95,21 +96,43 @@ public final class ChangePages {
         return new ReadResult.Compacted(unchangedUpTo, windowStart);
       }
     }
+    long paused =
+        request.filter().isAtomic() || request.filter().transactions()
+            ? firstInPause(view, request, page)
+            : 0;
+    if (paused != 0) {
+      page = before(paused, page);
+      if (page.changes().isEmpty()) {
+        return new ReadResult.Compacted(
+            after, view.ownership().pause(request.tenantId()).revision());
+      }
+    }
     MvccStore.Change purged = request.filter().puts() ? firstPurged(page) : null;
     if (purged != null) {
-      List<MvccStore.Change> earlier =
-          page.changes().stream()
-              .takeWhile(change -> change.revision() < purged.revision())
-              .toList();
-      if (earlier.isEmpty()) {
+      page = before(purged.revision(), page);
+      if (page.changes().isEmpty()) {
         return endAt(view, purged);
       }
-      page = new ChangePage(purged.revision() - 1, earlier);
     }
     ReadResult.Changed changed =
         changed(view, page, request, history.record().compactRevision(), nowMs);
     PartMarks marks = new PartMarks(view, request.tenantId());
     return request.filter().transactions() ? marks.all(changed, from) : marks.ofChanges(changed);
+  }
+
+  private static ChangePage before(long revision, ChangePage page) {
+    return new ChangePage(
+        revision - 1,
+        page.changes().stream().takeWhile(change -> change.revision() < revision).toList());
+  }
+
+  /** An atomic watch can't get a pause's changes as one event, so it ends at the first; else 0. */
+  private static long firstInPause(StateView view, ReadOperation.Changes request, ChangePage page) {
+    return page.changes().stream()
+        .mapToLong(MvccStore.Change::revision)
+        .filter(revision -> TenantPause.covers(view, request.tenantId(), revision))
+        .findFirst()
+        .orElse(0);
   }
 
   private static MvccStore.@Nullable Change firstPurged(ChangePage page) {
@@ -197,9 +220,7 @@ public final class ChangePages {
     TenantPause pause = view.ownership().pause(tenantId);
     return new ReadResult.Refused(
         ErrorCode.STALE_EPOCH,
-        pause.isActive()
-            ? "the tenant is paused while job %s restores its keys; retry".formatted(pause.jobId())
-            : "shard " + shard);
+        pause.isActive() ? PausingJobs.describe(pause.jobId()) : "shard " + shard);
   }
 
   private static @Nullable ReadResult refusal(StateView view, ReadOperation.Changes request) {

@@ -224,6 +224,7 @@ final class JobCluster {
     led.addBackupStepsBuilder()
         .setJobId(job.getJobId())
         .setGroupId(group.getGroupId())
+        .setPlanning(BackupWorks.current(job).getPlanning())
         .setBackupId(BackupWorks.current(job).getBackupId());
     led.addRevertStepsBuilder()
         .setJobId(job.getJobId())

@@ -206,7 +206,7 @@ final class JobRunnerTest {
     cluster.step();
     cluster.step();
     JobRecord.Builder verified = cluster.job(jobId).toBuilder();
-    verified.getOverwriteBuilder().clearGroups().addGroups("g1");
+    verified.getOverwriteBuilder().clearGroups().addGroups("g1").clearPauses().clearPlanning();
     cluster.catalog.records.put(CatalogKeys.runningJob(jobId), verified.build());
     cluster.stuck.add(jobId);
     cluster.run(HOUR_MS, 25);

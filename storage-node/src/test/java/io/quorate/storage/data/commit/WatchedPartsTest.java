@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a group's changes say about transactions over several groups. */
 final class WatchedPartsTest {
-  private static final ChangeFilter WITH_PARTS = new ChangeFilter(true, true, false, true);
+  private static final ChangeFilter WITH_PARTS = new ChangeFilter(true, true, false, true, false);
   private static final Txn TRANSFER = txn(add(KEYS.get(0), -1), add(KEYS.get(1), 1));
 
   @TempDir Path directory;

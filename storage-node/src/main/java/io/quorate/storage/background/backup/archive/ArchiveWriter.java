@@ -4,6 +4,7 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.runtime.clock.ClusterTime;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
@@ -169,7 +170,9 @@ public final class ArchiveWriter {
     KeyRange tenants = new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants());
     CompactRevisions compact = view.compactRevisions();
     long erased = compact.erasable(compact.purges().last());
-    return Math.min(view.position().revision(), Math.max(erased, compact.of(List.of(tenants))));
+    return Math.min(
+        view.position().revision(),
+        Math.max(erased, compact.of(List.of(LeaseRow.rangeOf(0), tenants))));
   }
 
   /** Looks at {@code meta} only, since every running copy of a cluster writes cuts there. */

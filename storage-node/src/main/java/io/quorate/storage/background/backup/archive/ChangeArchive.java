@@ -4,12 +4,14 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.data.apply.handover.MovedRows;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
@@ -28,6 +30,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -47,10 +50,11 @@ import java.util.stream.Stream;
  *
  * <p>A {@link Segment} is a snapshot file whose keys are a revision, eight bytes, and a store key,
  * so that they sort in change order. It has the group's time marks, which identify each revision's
- * history. A data group's segment has the tenants' keys and the records of removed tenants. A
- * segment of {@code meta} has the periodic cuts and the moves, each with the previous one as its
- * second version, and the changes of the records that a cluster restore brings back. Earlier
- * versions left those out, so a segment that has them begins with a row of {@link #catalogMarkKey}.
+ * history. A data group's segment has the tenants' keys, the grants and ends of leases, and the
+ * records of removed tenants. A segment of {@code meta} has the periodic cuts and the moves, each
+ * with the previous one as its second version, and the changes of the records that a cluster
+ * restore brings back. Earlier versions left those out, so a segment that has them begins with a
+ * row of {@link #catalogMarkKey}.
  */
 public record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   /** The most names that are held in memory, and so the most segments that a restore applies. */
@@ -215,7 +219,9 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
         ChangePage page = view.changes(ranges, after, isMeta() ? PAGE_OF_META : PAGE);
         for (Change change : page.changes()) {
           // The store may have published more since the view was made.
-          if (change.revision() <= last && !moved.contains(change.key(), change.revision())) {
+          if (change.revision() <= last
+              && !moved.contains(change.key(), change.revision())
+              && !isLeftOut(change, view)) {
             out.add(key(change.revision(), change.key()), versions(view, change, clockLagMs));
           }
         }
@@ -232,10 +238,26 @@ public record ChangeArchive(BackupStore store, String clusterId, String groupId)
   }
 
   private static List<KeyRange> rangesOfData() {
-    return List.of(
-        StoreKeys.ownershipRecords(),
-        only(TimeMark.storeKey()),
-        new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants()));
+    return Stream.of(
+            StoreKeys.ownershipRecords(),
+            LeaseRow.rangeOf(0),
+            only(TimeMark.storeKey()),
+            new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants()))
+        .sorted(Comparator.comparing(KeyRange::start, Arrays::compareUnsigned))
+        .toList();
+  }
+
+  /** Renewals are left out, and so is the deletion of a lease that has moved to another group. */
+  private static boolean isLeftOut(Change change, StateView view) {
+    if (!LeaseRow.isRow(change.key())) {
+      return false;
+    } else if (change.next() != null) {
+      return change.previous() != null;
+    }
+    long leaseId = LeaseRow.idOf(change.key());
+    return view.ownership()
+        .shards(StoreKeys.subjectOf(change.key()))
+        .noneMatch(shard -> LeaseIds.takes(leaseId, shard));
   }
 
   private static KeyRange only(byte[] key) {

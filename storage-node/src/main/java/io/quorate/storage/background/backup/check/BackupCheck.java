@@ -6,11 +6,13 @@ import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.data.apply.state.KeptRow;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
@@ -113,7 +115,7 @@ public record BackupCheck(
         }
         inspector.row(part, row);
         previous = row.key();
-        keys += StoreKeys.isKept(row.key()) ? 0 : 1;
+        keys += StoreKeys.isKept(row.key()) || LeaseRow.isRow(row.key()) ? 0 : 1;
         unpaced += row.key().length + valueBytes(row);
         if (unpaced >= PACED_BYTES) {
           throttle.pass(unpaced, cancelled);
@@ -144,6 +146,12 @@ public record BackupCheck(
   /** Whether a row is within the limits, and in the shard that its key hashes to. */
   private static boolean isRouted(
       Row row, BackupInfo backup, Map<Integer, Integer> shardsByTenant) {
+    if (LeaseRow.isRow(row.key())) {
+      LeaseRow lease = LeaseRow.read(row.key(), row.versions().getFirst().value());
+      return lease.leaseId() > 0
+          && Lifetime.isValidTtl(lease.ttlMs())
+          && (backup.shards() == 0 || shardsByTenant.containsKey(lease.tenantId()));
+    }
     Integer shards = shardsByTenant.get(StoreKeys.tenantOf(row.key()));
     if (shards == null) {
       // A whole group also has tenants that were just being created or purged. No restore reads

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.archive.Segment;
@@ -17,6 +18,7 @@ import io.quorate.storage.background.backup.rows.RoutedRows;
 import io.quorate.storage.background.backup.rows.StateMerge;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.group.Group;
@@ -42,7 +44,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Each file is a snapshot file of store keys. Its name differs between attempts, so two leaders
  * never write the same file. Expiry times are converted from group time to Unix time, and the ids
- * of authors to their names. Kept versions follow a tenant's keys.
+ * of authors to their names. Kept versions follow a tenant's keys, and the rows of leases precede
+ * all keys.
  *
  * @param cancelled checked for each block; true makes the call throw {@link CancellationException}
  * @param copied counts the keys that are written
@@ -117,6 +120,10 @@ public record BackupWriter(
       firstShard = routes.get(0).getFirstShard();
       lastShard = routes.get(routes.size() - 1).getLastShard();
     }
+    if (!groupId.equals(CatalogKeys.GROUP) && FormatLevel.SAFE_DEFAULTS.isActiveIn(catalog)) {
+      ranges.addFirst(
+          LeaseRow.rangeOf(work.getTenant().getShards() == 0 ? 0 : work.getTenant().getTenantId()));
+    }
     long nowMs = group.clock().wallMs();
     long clockLagMs = nowMs - group.nowMs();
     String name = "%s-%s-%s%s".formatted(groupId, nodeId, nowMs, LegacyParts.WITH_TENANTS);
@@ -135,7 +142,7 @@ public record BackupWriter(
         out.add(
             row.key(),
             List.of(view.exported(row.key(), row.version(), revision).expiringLater(clockLagMs)));
-        if (!StoreKeys.isKept(row.key())) {
+        if (!StoreKeys.isKept(row.key()) && !LeaseRow.isRow(row.key())) {
           keys++;
           copied.increment();
         }

@@ -12,6 +12,7 @@ import io.quorate.storage.background.backup.archive.SegmentChain;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;
 import io.quorate.storage.background.backup.store.BackupCuts;
 import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
@@ -88,8 +89,9 @@ final class ArchivedChanges {
   }
 
   /**
-   * Passes the changes of tenants' keys up to a point to the sink, in order. A later call continues
-   * from there. The purge of a deleted tenant is left out, so that its last state is restored.
+   * Passes the changes of tenants' keys and leases up to a point to the sink, in order. A later
+   * call continues from there. The purge of a deleted tenant is left out, so that its last state is
+   * restored.
    *
    * @param cancelled checked for each change
    * @throws QuorateException ARCHIVE_INCOMPLETE, before any change is passed on
@@ -131,7 +133,8 @@ final class ArchivedChanges {
   }
 
   private void accept(long revision, Row row, Consumer<Row> sink) {
-    int tenantId = StoreKeys.tenantOf(row.key());
+    int tenantId =
+        LeaseRow.isRow(row.key()) ? StoreKeys.subjectOf(row.key()) : StoreKeys.tenantOf(row.key());
     if (tenantId != 0) {
       if (!removals.containsKey(tenantId)) {
         sink.accept(row);

@@ -133,7 +133,7 @@ public record PointInTime(
     if (!backup.clusterId().equals(archivingClusterId)
         && !store.access(() -> hasArchive(store, backup))) {
       throw ErrorCode.ARCHIVE_INCOMPLETE.error(
-          "no changes were archived after backup %s: restore it without a time; to archive future changes, set backup.archive_interval_ms on all nodes"
+          "no changes were archived after backup %s: restore it without a time, or a cluster with --at backup; to archive future changes, set backup.archive_interval_ms on all nodes"
               .formatted(backupId));
     }
   }

@@ -11,7 +11,6 @@ import io.quorate.model.catalog.BackupWorkKind;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.MoveCodec;
 import io.quorate.proto.op.Condition;
-import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.storage.background.backup.replay.ArchiveReplay;
 import io.quorate.storage.background.backup.rows.JobPause;
@@ -22,6 +21,7 @@ import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupTenants;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
@@ -29,6 +29,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Restores one group's share of a backup on the group's leader, through the Raft log. Not
  * thread-safe; blocks, with a few batches of keys in memory.
  *
- * <p>{@link NewTenantRestore} and {@link InPlaceRestore} decide what to write. Both skip expired
- * keys, and keys with a lease, since leases are not restored.
+ * <p>{@link NewTenantRestore} and {@link InPlaceRestore} decide what to write. Both leave out
+ * expired keys and locks.
  */
 public final class BackupReader {
   final BackupStore store;
@@ -49,6 +50,7 @@ public final class BackupReader {
   final RestoreTally tally = new RestoreTally();
   private final long savedRevision;
   private final BooleanSupplier cancelled;
+  private long leastPauseMs;
 
   /**
    * Creates a reader for one group.
@@ -84,21 +86,30 @@ public final class BackupReader {
       batch.useBlocks();
     }
     if (!BackupWorkKind.of(work).isInPlace()) {
-      new NewTenantRestore(this, targets).run(backup, catalog);
+      new NewTenantRestore(this, targets, backup).run(backup, catalog);
+      return;
+    }
+    var inPlace = new InPlaceRestore(this, targets, backup, group.groupId(), savedRevision);
+    if (work.getPlanning()) {
+      leastPauseMs = store.access(() -> inPlace.plan(targets.ranges()));
       return;
     }
     batch.recordAs(job, catalog);
+    JobPause pause = new JobPause(group, work.getTenant().getTenantId(), job.getJobId());
     if (work.getPauses()) {
-      batch.writeWithin(
-          new JobPause(group, work.getTenant().getTenantId(), job.getJobId()), catalog);
+      batch.writeWithin(pause, catalog);
     }
-    var inPlace = new InPlaceRestore(this, targets, backup, group.groupId(), savedRevision);
     store.run(() -> inPlace.run(targets.ranges(), FormatLevel.UNDO.isActiveIn(catalog)));
     if (work.getPauses()) {
-      batch.flush();
+      pause.outlast(work.getLeastPauseMs(), cancelled);
     } else {
       compact(targets.etcdTenants(catalog).filter(this::isTracked));
     }
+  }
+
+  /** What the plan of a restore in place has found: see {@link PausePlan#check}. */
+  public long leastPauseMs() {
+    return leastPauseMs;
   }
 
   /** Finds what an in-place restore would change in this group now, and writes nothing. */
@@ -134,6 +145,19 @@ public final class BackupReader {
       Predicate<String> groups,
       BiConsumer<byte[], Version> sink)
       throws IOException {
+    forEachRow(
+        backup,
+        groups,
+        row -> {
+          if (targets.place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
+            sink.accept(row.key(), row.versions().getFirst());
+          }
+        });
+  }
+
+  /** As {@link #forEachChange}, with the changes of all keys and leases of those groups. */
+  void forEachRow(BackupInfo backup, Predicate<String> groups, Consumer<Row> sink)
+      throws IOException {
     Cut.Builder cut = work.getCut().toBuilder().clearGroups();
     work.getRevisionsMap()
         .forEach((groupId, until) -> {
@@ -150,9 +174,7 @@ public final class BackupReader {
             cancelled,
             row -> {
               batch.keyRead();
-              if (targets.place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
-                sink.accept(row.key(), row.versions().get(0));
-              }
+              sink.accept(row);
             });
   }
 
@@ -168,11 +190,9 @@ public final class BackupReader {
         : BackupTenants.source(backup, work.getSource());
   }
 
-  /** Whether a key is skipped: it is deleted, has a lease, or has expired. */
+  /** Whether a backup's version is a deletion, or has expired. */
   boolean isGone(Version version) {
-    return version.isDeleted()
-        || version.leaseId() != 0
-        || (version.expiresAtMs() != 0 && version.expiresAtMs() <= group.clock().wallMs());
+    return version.isDeleted() || (version.expires() && version.hasExpired(group.clock().wallMs()));
   }
 
   /**
@@ -190,8 +210,6 @@ public final class BackupReader {
 
   /** The remaining TTL of a backup's version; 0 if it has none. */
   long ttlMs(Version version) {
-    return version.expiresAtMs() == 0
-        ? 0
-        : Math.max(Limits.MIN_TTL_MS, version.expiresAtMs() - group.clock().wallMs());
+    return version.expires() ? version.ttlMs(group.clock().wallMs()) : 0;
   }
 }

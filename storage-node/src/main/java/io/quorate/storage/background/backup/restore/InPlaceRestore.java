@@ -5,10 +5,13 @@ import io.quorate.model.kv.MatchTally;
 import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
 import io.quorate.storage.background.backup.rows.KeyDifference;
+import io.quorate.storage.background.backup.rows.PausePlan;
 import io.quorate.storage.background.backup.rows.StateMerge;
 import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
 import io.quorate.storage.background.backup.store.BackupCuts;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
@@ -28,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * A preview is the same merge without the writes.
  *
  * <p>Only versions that were backed up before the restore are replaced. So later writes and
- * deletions survive, even when a new leader starts over. Keys with a lease are left alone, since
- * live clients hold them. The job holds the history since that backup. Blocks; not thread-safe.
+ * deletions survive, even when a new leader starts over. The job holds the history since that
+ * backup. Blocks; not thread-safe.
  */
 final class InPlaceRestore {
   /** The memory for sorting archived changes. More changes take further passes over the archive. */
@@ -39,6 +42,7 @@ final class InPlaceRestore {
   private final RestoreTargets targets;
   private final BackupInfo backup;
   private final long savedRevision;
+  private final RestoredLeases leases;
 
   /** The groups that may have had the keys. */
   private final Predicate<String> groups;
@@ -58,6 +62,7 @@ final class InPlaceRestore {
     this.targets = targets;
     this.backup = backup;
     this.savedRevision = savedRevision;
+    this.leases = new RestoredLeases(reader, targets, backup);
     this.groups =
         reader.work.hasScope() || targets.hasMovedShards() ? any -> true : groupId::equals;
     // After a rollback of the disks, routes can differ from the backup without any handover.
@@ -81,10 +86,7 @@ final class InPlaceRestore {
     WindowedChanges changes = changes();
     try (StateView view = reader.group.confirmedView()) {
       long revision = view.position().revision();
-      if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
-        throw ErrorCode.CONFLICT.error(
-            "the group was compacted or recovered after the restore began, so it can't keep later deletions");
-      }
+      requireSavedState(view, ranges);
       boolean isUntouched = !view.mayHaveChanged(ranges, savedRevision);
       // The saved state is compared, so a leader that starts over counts the earlier writes too.
       compare(
@@ -105,14 +107,50 @@ final class InPlaceRestore {
             }
             if (!hasChanged
                 || difference.effect() == RevertEffect.SKIP
-                || isWritten(difference.wanted(), current)) {
+                || difference.isWrittenIn(view)) {
               reader.tally.add(difference.key(), difference.effect());
             } else {
               reader.tally.addConflict(difference.key());
             }
           });
+      leases.grantShared();
       reader.batch.flush();
       reader.batch.failedConditions().forEach(reader.tally::turnIntoConflicts);
+    }
+  }
+
+  /**
+   * Counts and checks the differences that {@link #run} will write: see {@link PausePlan#check}.
+   */
+  long plan(List<KeyRange> ranges) throws IOException {
+    WindowedChanges changes = changes();
+    try (StateView view = reader.group.confirmedView()) {
+      requireSavedState(view, ranges);
+      PausePlan plan =
+          new PausePlan(
+              reader.group,
+              view,
+              reader.work.getTenant().getTenantId(),
+              reader.work.getControllersStopped());
+      compare(
+          view,
+          savedRevision,
+          changes,
+          ranges,
+          (_, _) -> {},
+          difference -> {
+            plan.add(difference);
+            reader.tally.add(difference.key(), difference.effect());
+          });
+      return plan.check(reader.work.getWritersCount());
+    }
+  }
+
+  private void requireSavedState(StateView view, List<KeyRange> ranges) {
+    if (savedRevision > view.position().revision()
+        || savedRevision < view.compactRevisions().of(ranges)) {
+      throw ErrorCode.CONFLICT.error(
+          "the group was compacted or recovered after the restore began, so it can't keep later deletions");
     }
   }
 
@@ -167,7 +205,12 @@ final class InPlaceRestore {
             if (stored != null) {
               reader.tally.addCurrentKey();
             }
-            RevertEffect effect = effect(wanted, stored);
+            RevertEffect effect = effect(key, wanted, stored);
+            if (effect != RevertEffect.NONE
+                && effect != RevertEffect.DELETE
+                && lacksLease(view, storeKey, place, Objects.requireNonNull(wanted))) {
+              effect = RevertEffect.SKIP;
+            }
             if (stored != null || effect != RevertEffect.NONE) {
               matched.accept(key, effect);
             }
@@ -221,35 +264,22 @@ final class InPlaceRestore {
   }
 
   /** Compares two versions of a key, each of which is null if its state lacks the key. */
-  private RevertEffect effect(@Nullable Version wanted, @Nullable Version stored) {
-    // Expiry times can't be compared: the backup's is in Unix time, the group's in group time.
-    if (wanted != null
-        && stored != null
-        && isAlike(wanted, stored)
-        && (!stored.expires() || wanted.visibleRevision() == stored.visibleRevision())) {
-      return RevertEffect.NONE;
-    } else if ((stored != null && stored.leaseId() != 0)
-        || (wanted != null && wanted.leaseId() != 0)) {
-      return RevertEffect.SKIP;
-    } else if (wanted == null || reader.isGone(wanted)) {
-      return stored == null ? RevertEffect.NONE : RevertEffect.DELETE;
-    }
-    return stored == null ? RevertEffect.UNDELETE : RevertEffect.OVERWRITE;
+  private RevertEffect effect(byte[] key, @Nullable Version wanted, @Nullable Version stored) {
+    // A backup's deadlines are in Unix time, and the group's in group time.
+    Entry current =
+        stored == null ? null : stored.entry(key, stored.expires() ? reader.group.nowMs() : 0);
+    Entry earlier =
+        wanted == null || wanted.isDeleted()
+            ? null
+            : wanted.entry(key, wanted.expires() ? reader.group.clock().wallMs() : 0);
+    RevertEffect effect = RevertEffect.of(earlier, current, false);
+    // A backup has no placeholders, but an expired version without a value looks like one.
+    return effect == RevertEffect.SKIP ? RevertEffect.of(null, current, false) : effect;
   }
 
-  private static boolean isAlike(Version wanted, Version stored) {
-    // An archived change with a lease has no value here.
-    boolean isSameLeased =
-        wanted.leaseId() != 0 && wanted.visibleRevision() == stored.visibleRevision();
-    return !wanted.isDeleted()
-        && (isSameLeased || Arrays.equals(wanted.value(), stored.value()))
-        && wanted.expires() == stored.expires()
-        && wanted.leaseId() == stored.leaseId();
-  }
-
-  /** Whether a key is as the restore would write it. */
-  private static boolean isWritten(@Nullable Version wanted, @Nullable Version current) {
-    return wanted == null ? current == null : current != null && isAlike(wanted, current);
+  private boolean lacksLease(StateView view, byte[] storeKey, Destination place, Version wanted) {
+    return LeaseRow.hasEnded(view, place.tenantId(), wanted.leaseId())
+        && !leases.has(storeKey, place, wanted.leaseId());
   }
 
   /** Adds a write that applies only if the key is still as it was saved. */
@@ -258,18 +288,24 @@ final class InPlaceRestore {
       return;
     }
     Destination place = difference.shard();
-    byte[] key = difference.key();
     Version wanted = difference.wanted();
     Version saved = difference.replaced();
-    if (saved != null) {
-      // A block compares the revisions of this group, and a deletion those that clients see.
-      long revision = wanted == null ? saved.visibleRevision() : saved.modRevision();
-      reader.write(place, key, wanted, new Condition.Revisions(new long[] {revision}));
-    } else if (replicasKeepDeletions) {
-      Version put = Objects.requireNonNull(wanted);
-      reader.batch.putUntouched(place, key, put, reader.ttlMs(put), savedRevision);
+    if (wanted != null
+        && wanted.leaseId() != 0
+        && leases.has(difference.storeKey(), place, wanted.leaseId())) {
+      leases.grant(difference.storeKey(), place, wanted.leaseId());
+    }
+    if (wanted != null && wanted.leaseId() == 0 && saved != null) {
+      // A block compares the revisions of this group, and a single write those that clients see.
+      reader.write(
+          place,
+          difference.key(),
+          wanted,
+          new Condition.Revisions(new long[] {saved.modRevision()}));
+    } else if (replicasKeepDeletions || saved != null) {
+      reader.batch.writeUntouched(difference, wanted == null ? 0 : reader.ttlMs(wanted));
     } else if (!view.isSupersededAfter(difference.storeKey(), savedRevision)) {
-      reader.write(place, key, wanted, Condition.ABSENT);
+      reader.write(place, difference.key(), wanted, Condition.ABSENT);
     }
   }
 }

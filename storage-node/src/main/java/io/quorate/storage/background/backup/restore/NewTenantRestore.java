@@ -5,6 +5,7 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.model.catalog.BackupWorkKind;
 import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Condition;
@@ -47,6 +48,7 @@ final class NewTenantRestore {
   private final BackupWork work;
   private final WriteBatch batch;
   private final RestoreTargets targets;
+  private final RestoredLeases leases;
 
   /** By tenant, a shard that has got kept versions. */
   private final Map<Integer, Destination> withKeptVersions = new TreeMap<>();
@@ -54,12 +56,13 @@ final class NewTenantRestore {
   /** Whether the group can store times, authors and kept versions. */
   private boolean isCopy;
 
-  /** Keys restored from the backup, excluding those with a TTL. */
+  /** Keys restored from the backup, excluding those with a TTL or a lease. */
   private long writtenKeys;
 
   private long writtenHashes;
 
-  NewTenantRestore(BackupReader reader, RestoreTargets targets) {
+  NewTenantRestore(BackupReader reader, RestoreTargets targets, BackupInfo backup) {
+    this.leases = new RestoredLeases(reader, targets, backup);
     this.reader = reader;
     this.work = reader.work;
     this.batch = reader.batch;
@@ -81,6 +84,8 @@ final class NewTenantRestore {
       etcdTenants.forEach(shard -> batch.revise(shard, Action.RAISE, floor));
     }
     addAll(backup, targets.ranges());
+    leases.grantShared();
+    batch.flush();
     // The history has the restored versions again, and lacks some between them.
     Stream<Destination> replayed =
         work.getRevisionsCount() == 0 ? Stream.empty() : withKeptVersions.values().stream();
@@ -150,7 +155,7 @@ final class NewTenantRestore {
       StateMerge.SortedRows rows = StateMerge.rowsAt(view, revision, ranges);
       for (KeyVersion row = rows.next(); row != null; row = rows.next()) {
         batch.keyRead();
-        if (row.version().expiresAtMs() == 0) {
+        if (!row.version().expires()) {
           keys++;
           hashes += hash(StoreKeys.keyOf(row.key()), row.version().value());
         }
@@ -198,8 +203,14 @@ final class NewTenantRestore {
           place.tenantId(),
           new Destination(place.tenantId(), StoreKeys.routedShard(place.shard()), place.epoch()));
       add(place, KeptRow.read(key).restored().name(), version, condition);
-    } else {
+    } else if (version.leaseId() == 0 || reader.isGone(version)) {
       add(place, key, version, condition);
+    } else if (!RevertEffect.isLock(key, version.leaseId())
+        && leases.has(storeKey, place, version.leaseId())) {
+      leases.grant(storeKey, place, version.leaseId());
+      add(place, key, version, condition);
+    } else {
+      add(place, key, Version.tombstone(0), condition);
     }
   }
 
@@ -208,7 +219,7 @@ final class NewTenantRestore {
     if (isGone && condition instanceof Condition.Absent) {
       return;
     }
-    if (condition instanceof Condition.Absent && version.expiresAtMs() == 0) {
+    if (condition instanceof Condition.Absent && !version.expires()) {
       writtenKeys++;
       writtenHashes += hash(key, version.value());
     }

@@ -101,6 +101,25 @@ final class RestoreTargets {
             new Destination(target.tenant().getTenantId(), 0, target.routes().get(0).getEpoch()));
   }
 
+  /** Whether the group restores keys of the tenant that has this id in the backup. */
+  boolean restores(int tenantId) {
+    return targets.containsKey(tenantId);
+  }
+
+  /** By its id in the backup, a shard of each tenant of which the group has only a part. */
+  Map<Integer, Destination> inSeveralGroups() {
+    Map<Integer, Destination> shared = new HashMap<>();
+    targets.forEach((before, target) -> {
+      ShardRangeRecord first = target.routes().getFirst();
+      if (target.routes().stream().flatMapToInt(RestoreTargets::shards).count()
+          < target.tenant().getShards()) {
+        shared.put(
+            before, new Destination(first.getTenantId(), first.getFirstShard(), first.getEpoch()));
+      }
+    });
+    return shared;
+  }
+
   /** Whether any of the restored shards was in another group before. */
   boolean hasMovedShards() {
     return routes().anyMatch(route -> route.getHandoversCount() > 0);

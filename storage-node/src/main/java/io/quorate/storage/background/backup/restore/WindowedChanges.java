@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The last archived change of each key, in key order and within bounded memory. Each pass over the
  * archive keeps the lowest keys that fit, and the next pass begins where that window has ended.
  *
- * <p>A change with a lease comes without its value, because no restore writes it. Blocks; not
- * thread-safe.
+ * <p>Blocks; not thread-safe.
  */
 final class WindowedChanges implements StateMerge.SortedRows {
   /** The changes in the order of their revisions. Every call must pass on the same ones. */
@@ -54,7 +53,7 @@ final class WindowedChanges implements StateMerge.SortedRows {
 
   /** The end only falls during a pass, so a key that stays has missed none of its changes. */
   private void add(byte[] storeKey, Version version) {
-    window.add(storeKey, version.leaseId() == 0 ? version : version.withoutValue());
+    window.add(storeKey, version);
     while (window.bytes() > maxBytes && window.size() > 1) {
       end = window.removeLast().key();
     }

@@ -41,12 +41,16 @@ final class InFlightBatches {
   /** How long to retry on overload: a full queue or a temporarily full disk clears by then. */
   private static final long LONGEST_OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+  /** The same while the tenant's clients wait. */
+  private static final long LONGEST_PAUSED_OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   private final Group group;
   private final BooleanSupplier cancelled;
   private final LongSupplier nanoTime;
   private final Deque<SentBatch> inFlight = new ArrayDeque<>();
   private final Map<RevertEffect, Long> failedConditions = new EnumMap<>(RevertEffect.class);
   private int bytesInFlight;
+  private boolean hasMoreToDelete;
 
   private record SentBatch(
       List<Command.Data> writes, int bytes, CompletableFuture<Reply<Outcome>> reply) {}
@@ -83,8 +87,20 @@ final class InFlightBatches {
     return Map.copyOf(failedConditions);
   }
 
+  /** Whether the last applied deletion of a range has left keys. */
+  boolean hasMoreToDelete() {
+    return hasMoreToDelete;
+  }
+
   private CompletableFuture<Reply<Outcome>> attempt(List<Command.Data> writes) {
     BackupStore.throwIfCancelled(cancelled);
+    // A rollback may use the reserve, but not the part that the log and other groups need.
+    if (group.isDiskFull()
+        && group.machine().disk().isExhausted()
+        && writes.stream().anyMatch(write -> write.operation().adds())) {
+      return CompletableFuture.completedFuture(
+          new Reply.Failed<>(ErrorCode.OVERLOADED, "disk full"));
+    }
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
     WaitingCalls.of(group).restore(writes, reply::complete);
     return reply;
@@ -99,15 +115,19 @@ final class InFlightBatches {
     while (!left.isEmpty()) {
       if (!isOverloaded(reply)) {
         acceptedNanos = nanoTime.getAsLong();
-      } else if (nanoTime.getAsLong() - acceptedNanos > LONGEST_OVERLOAD_NANOS) {
+      } else if (nanoTime.getAsLong() - acceptedNanos
+          > (isPaused(left) ? LONGEST_PAUSED_OVERLOAD_NANOS : LONGEST_OVERLOAD_NANOS)) {
         throw ErrorCode.CONFLICT.error(
-            "the group has accepted no keys for minutes; its leader's disk may be full: free some"
-                + " space and restore again");
+            "the group accepts no keys; its leader's disk may be full: free some space and restore again");
       }
       LockSupport.parkNanos(RETRY_PAUSE_NANOS);
       reply = attempt(left).join();
       left = rejected(left, reply);
     }
+  }
+
+  private boolean isPaused(List<Command.Data> writes) {
+    return group.machine().ownership().pause(writes.getFirst().operation().tenantId()).isActive();
   }
 
   /** Whether all writes were rejected for overload, before the log or when they were applied. */
@@ -119,7 +139,8 @@ final class InFlightBatches {
         .results().stream()
             .allMatch(outcome ->
                 outcome instanceof Outcome.Refused refused
-                    && refused.code() == ErrorCode.OVERLOADED);
+                    && (refused.code() == ErrorCode.OVERLOADED
+                        || refused.code() == ErrorCode.LEASE_NOT_FOUND));
   }
 
   private List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {
@@ -130,14 +151,26 @@ final class InFlightBatches {
     List<Outcome> outcomes = ((Reply.Results<Outcome>) reply).results();
     List<Command.Data> rejected = new ArrayList<>();
     for (int i = 0; i < outcomes.size(); i++) {
-      if (outcomes.get(i) instanceof Outcome.Refused refused) {
-        // The routing epoch is stale until the group learns that it holds the tenant's shards.
-        requireRetryable(refused.code());
-        rejected.add(batch.get(i));
-      } else if (outcomes.get(i) instanceof Outcome.Ingested block && block.skipped() > 0) {
-        failedConditions.merge(intent(batch.get(i)), (long) block.skipped(), Long::sum);
-      } else if (outcomes.get(i) instanceof Outcome.ConditionFailed) {
-        failedConditions.merge(intent(batch.get(i)), 1L, Long::sum);
+      Command.Data write = batch.get(i);
+      switch (outcomes.get(i)) {
+        case Outcome.Refused refused when refused.code() == ErrorCode.LEASE_EXISTS -> {}
+        case Outcome.Refused refused when refused.code() == ErrorCode.LEASE_NOT_FOUND -> {
+          if (rejected.isEmpty()) {
+            failedConditions.merge(intent(write), 1L, Long::sum);
+          } else {
+            rejected.add(write); // The grant of its lease may be among the rejected writes.
+          }
+        }
+        case Outcome.Refused refused -> {
+          // The routing epoch is stale until the group learns that it holds the tenant's shards.
+          requireRetryable(refused.code());
+          rejected.add(write);
+        }
+        case Outcome.Ingested block when block.skipped() > 0 ->
+            failedConditions.merge(intent(write), (long) block.skipped(), Long::sum);
+        case Outcome.ConditionFailed _ -> failedConditions.merge(intent(write), 1L, Long::sum);
+        case Outcome.Deleted step -> hasMoreToDelete = step.more();
+        default -> {}
       }
     }
     return rejected;

@@ -2,8 +2,10 @@ package io.quorate.storage.background.backup.rows;
 
 import io.quorate.model.kv.RevertEffect;
 import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
+import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.Version;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,21 @@ public record KeyDifference(
 
   public byte[] storeKey() {
     return StoreKeys.of(shard.tenantId(), shard.shard(), key);
+  }
+
+  /** The TTL with which a put gives the key its earlier deadline; 0 if it had none. */
+  public long ttlMs(long nowMs) {
+    return wanted == null ? 0 : wanted.ttlMs(nowMs);
+  }
+
+  /** Whether the key has the wanted value and lease now, whoever has written them. */
+  public boolean isWrittenIn(StateView view) {
+    Version latest = view.get(storeKey(), view.position().revision());
+    return wanted == null || latest == null
+        ? wanted == null && latest == null
+        : Arrays.equals(wanted.value(), latest.value())
+            && wanted.leaseId() == latest.leaseId()
+            && wanted.expires() == latest.expires();
   }
 
   public long addedBytes() {

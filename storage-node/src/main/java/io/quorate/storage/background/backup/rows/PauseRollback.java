@@ -1,8 +1,10 @@
 package io.quorate.storage.background.backup.rows;
 
+import io.quorate.model.kv.RevertEffect;
+import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Condition;
-import io.quorate.proto.op.Limits;
 import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TenantPause;
@@ -16,6 +18,7 @@ import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +58,7 @@ public final class PauseRollback {
     batch.rollBack(pause);
     try (StateView view = group.confirmedView()) {
       if (view.compactRevision(pause.tenantId()) <= pause.startRevision()) {
-        undo(view, pause);
+        undo(pause);
       } else {
         // Nothing can restore the tenant while it is paused.
         LOG.error(
@@ -69,15 +72,25 @@ public final class PauseRollback {
     LOG.info("pause rolled back group={} job={}", group.groupId(), pause.jobId());
   }
 
+  /** A put fails if its lease has just ended. The next pass then deletes that key instead. */
+  private void undo(TenantPause pause) {
+    for (Map<RevertEffect, Long> failed = null; !batch.failedConditions().equals(failed); ) {
+      failed = batch.failedConditions();
+      try (StateView view = group.confirmedView()) {
+        undo(view, pause);
+      }
+    }
+  }
+
   /** A key that has changed twice gets the same write twice, so their order does not matter. */
   private void undo(StateView view, TenantPause pause) {
-    List<KeyRange> keys = List.of(StoreKeys.keysOf(pause.tenantId(), 0, 0));
+    List<KeyRange> keys = List.of(StoreKeys.keysOf(pause.tenantId(), 0, Shards.MAX_SHARDS - 1));
     for (long after = pause.startRevision(); after < pause.revision(); ) {
       ChangePage page = view.changes(keys, after, PAGE);
       for (MvccStore.Change change : page.changes()) {
         batch.keyRead();
         if (change.revision() < pause.revision()) {
-          undo(change.key(), view.get(change.key(), pause.startRevision()));
+          undo(view, change.key(), view.get(change.key(), pause.startRevision()));
         }
       }
       after = page.upTo();
@@ -85,19 +98,16 @@ public final class PauseRollback {
     batch.flush();
   }
 
-  private void undo(byte[] storeKey, @Nullable Version earlier) {
-    if (earlier != null && earlier.leaseId() != 0) {
-      return; // Jobs don't write such keys, so its lease has ended.
-    }
-    Destination shard = new Destination(job.tenantId(), 0, 0);
+  private void undo(StateView view, byte[] storeKey, @Nullable Version earlier) {
+    Destination shard = new Destination(job.tenantId(), StoreKeys.shardOf(storeKey), 0);
     byte[] key = StoreKeys.keyOf(storeKey);
     long nowMs = group.nowMs();
-    if (earlier == null || (earlier.expires() && earlier.expiresAtMs() <= nowMs)) {
+    if (earlier == null
+        || earlier.hasExpired(nowMs)
+        || LeaseRow.hasEnded(view, job.tenantId(), earlier.leaseId())) {
       batch.delete(shard, key, Condition.ALWAYS);
     } else {
-      long ttlMs =
-          earlier.expires() ? Math.max(Limits.MIN_TTL_MS, earlier.expiresAtMs() - nowMs) : 0;
-      batch.put(shard, key, earlier, ttlMs, Condition.ALWAYS);
+      batch.put(shard, key, earlier, earlier.ttlMs(nowMs), Condition.ALWAYS);
     }
   }
 }

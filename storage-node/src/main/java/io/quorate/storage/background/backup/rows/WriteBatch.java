@@ -168,7 +168,7 @@ public final class WriteBatch {
    * {@link #flush} at the latest. To be called before the first write.
    */
   public void writeWithin(JobPause pause, CatalogView catalog) {
-    beginPause = () -> pause.begin(catalog.getRevision());
+    beginPause = () -> pause.begin(catalog.getRevision(), cancelled);
   }
 
   /** Makes the writes those of a pause's rollback. To be called before the first write. */
@@ -222,8 +222,8 @@ public final class WriteBatch {
    */
   public void put(Destination to, byte[] key, Version version, long ttlMs, Condition condition) {
     byte[] value = version.value();
-    if (!usesBlocks) {
-      Lifetime lifetime = Lifetime.ofTtl(ttlMs);
+    if (!usesBlocks || version.leaseId() != 0) {
+      Lifetime lifetime = new Lifetime(ttlMs, version.leaseId());
       singles.add(
           write(
               to,
@@ -237,13 +237,25 @@ public final class WriteBatch {
   }
 
   /**
-   * Adds a put that is skipped if the key was written or deleted after a revision. All replicas
+   * Adds the write of a difference, which is skipped if the key has changed since. All replicas
    * must have the format level {@code UNDO}.
    *
-   * @param since the same for all keys of a tenant
+   * @param ttlMs of the wanted version
    */
-  public void putUntouched(Destination to, byte[] key, Version version, long ttlMs, long since) {
-    addRow(to, key, version, ttlMs, Mode.IF_UNTOUCHED, since);
+  public void writeUntouched(KeyDifference key, long ttlMs) {
+    Version wanted = key.wanted();
+    Version replaced = key.replaced();
+    Condition unchanged =
+        replaced == null
+            ? Condition.ABSENT
+            : new Condition.Revisions(new long[] {replaced.visibleRevision()});
+    if (wanted == null) {
+      delete(key.shard(), key.key(), unchanged);
+    } else if (wanted.leaseId() != 0) {
+      put(key.shard(), key.key(), wanted, ttlMs, unchanged);
+    } else {
+      addRow(key.shard(), key.key(), wanted, ttlMs, Mode.IF_UNTOUCHED, key.since());
+    }
   }
 
   private void addRow(
@@ -258,6 +270,31 @@ public final class WriteBatch {
     block.rows.add(key, value, ttlMs, version.stamp().modification());
     block.unchangedSince = Math.max(block.unchangedSince, since);
     added(1, key.length + value.length + (isCopy ? block.addAuthor(version.stamp().author()) : 0));
+  }
+
+  /** Grants a lease before the following puts, unless it exists. */
+  public void grant(Destination to, long leaseId, long ttlMs) {
+    singles.add(
+        write(to, new Operation.GrantLease(to.tenantId(), to.shard(), to.epoch(), leaseId, ttlMs)));
+    // The caller's next put must get into the same batch, because a retry can reorder batches.
+    rows += OPERATION_ROWS;
+  }
+
+  /** Sends the batch if it is full. */
+  public void sendIfFull() {
+    added(0, 0);
+  }
+
+  /** Deletes a range of a shard, in steps of one revision each, and blocks until it is empty. */
+  public void deleteRange(Destination of, byte[] start, byte[] end) {
+    Operation step =
+        new Operation.DeleteRange(
+            of.tenantId(), of.shard(), of.epoch(), start, end, Limits.MAX_DELETE_STEP);
+    do {
+      singles.add(write(of, step));
+      rows += OPERATION_ROWS;
+      flush();
+    } while (window.hasMoreToDelete());
   }
 
   /** Adds a deletion, and sends the batch when it is full. */

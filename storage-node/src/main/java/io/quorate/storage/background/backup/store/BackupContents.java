@@ -4,7 +4,9 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.model.backup.StoredBackups.KeySink;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.LeaseState;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
@@ -13,11 +15,13 @@ import io.quorate.storage.data.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Reads what a backup holds without restoring it. Methods block. */
 public record BackupContents(BackupStore store, BackupInfo backup) {
@@ -35,6 +39,30 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
         sink.accept(name, row.versions().get(0).value());
       }
     }
+  }
+
+  /** Passes the rows of a tenant's leases, or for 0 of all tenants', to the sink. */
+  public void forEachLeaseRow(int tenantId, Consumer<Row> sink) throws IOException {
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      if (backup.format() > 1 && part.file().endsWith(LegacyParts.WITH_TENANTS)) {
+        try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
+          reader.rows(List.of(LeaseRow.rangeOf(tenantId))).forEachRemaining(sink);
+        }
+      }
+    }
+  }
+
+  /** A tenant's leases, each with its whole TTL left. */
+  List<LeaseState> leases(String tenant) {
+    List<LeaseState> leases = new ArrayList<>();
+    store.run(() ->
+        forEachLeaseRow(
+            BackupTenants.source(backup, tenant).tenantId(),
+            row -> {
+              LeaseRow lease = LeaseRow.read(row.key(), row.versions().getFirst().value());
+              leases.add(new LeaseState(lease.leaseId(), lease.ttlMs(), lease.ttlMs()));
+            }));
+    return leases;
   }
 
   /** The earliest time at which one of the groups was copied. */

@@ -9,6 +9,7 @@ import io.quorate.model.secret.MasterKeySource;
 import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.LeaseState;
 import io.quorate.storage.background.backup.files.BackupFiles;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.files.S3Files;
@@ -602,6 +603,11 @@ public final class BackupStore implements StoredBackups {
   @Override
   public void forEachKey(String backupId, String tenant, KeySink sink) {
     new BackupContents(this, verify(backupId)).forEachKey(tenant, sink);
+  }
+
+  @Override
+  public List<LeaseState> leases(String backupId, String tenant) {
+    return new BackupContents(this, read(backupId)).leases(tenant);
   }
 
   /** Deletes a backup, or what is left of one that was never completed. */

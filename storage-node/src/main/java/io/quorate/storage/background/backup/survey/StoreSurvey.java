@@ -18,7 +18,6 @@ import io.quorate.storage.background.backup.store.BackupLedger;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -135,14 +134,11 @@ public final class StoreSurvey {
   /**
    * All times of one tenant, and the backups that have its keys.
    *
-   * @param isForOwners whether to leave out the backups of the whole cluster
    * @param isLate ends the survey before the older backups
    */
   public BackupStatus ofTenant(
-      SurveyedCluster cluster, TenantRecord record, boolean isForOwners, BooleanSupplier isLate) {
-    List<KnownBackup> known = new ArrayList<>(backups(cluster.clusterId()));
-    known.removeIf(
-        backup -> isForOwners && backup.manifest() != null && backup.manifest().shards() == 0);
+      SurveyedCluster cluster, TenantRecord record, BooleanSupplier isLate) {
+    List<KnownBackup> known = backups(cluster.clusterId());
     TenantBackups tenant = TenantBackups.of(List.of(record), known, cluster.nowMs()).get(0);
     AtomicBoolean wasLate = new AtomicBoolean();
     BooleanSupplier noted =

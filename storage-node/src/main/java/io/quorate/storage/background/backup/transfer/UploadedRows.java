@@ -8,6 +8,7 @@ import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.data.apply.state.KeptRow;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
@@ -37,6 +38,9 @@ final class UploadedRows implements BackupCheck.Inspector {
 
   private static final int MAX_API_KEY_ID_LENGTH = 64;
 
+  /** A restore has all leases in memory, so further parts allow no further ones. */
+  private static final int MAX_LEASE_PARTS = 8;
+
   private final BackupInfo backup;
   private final StorageQuota quota;
   private final boolean isAuthentic;
@@ -49,6 +53,7 @@ final class UploadedRows implements BackupCheck.Inspector {
   private long freeAuthorBytes;
   private long bytes;
   private long keys;
+  private long leases;
   private @Nullable KeptRow lastKept;
   private int keptOfKey;
 
@@ -72,7 +77,11 @@ final class UploadedRows implements BackupCheck.Inspector {
 
   @Override
   public void row(BackupInfo.Part part, Row row) {
-    if (StoreKeys.isOwn(row.key()) && backup.shards() == 0) {
+    if (LeaseRow.isRow(row.key())
+        && backup.shards() > 0
+        && ++leases > (long) Limits.MAX_LEASES * Math.min(backup.parts().size(), MAX_LEASE_PARTS)) {
+      throw invalid(part, "too many leases");
+    } else if (StoreKeys.isOwn(row.key())) {
       return;
     }
     byte[] name = StoreKeys.keyOf(row.key());

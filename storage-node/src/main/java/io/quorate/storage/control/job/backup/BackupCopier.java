@@ -90,7 +90,7 @@ public record BackupCopier(
     BackupReader reader = new BackupReader(store, group, work, paced, cancelled, copied, saved);
     reader.restore(job, view);
     if (kind.isInPlace()) {
-      result.setCounts(reader.differences().getCounts());
+      result.setCounts(reader.differences().getCounts()).setLeastPauseMs(reader.leastPauseMs());
     }
   }
 

@@ -41,6 +41,7 @@ public record BackupHolds() implements HistoryNeeds {
   @Override
   public OptionalLong stored(JobRecord job, String groupId) {
     return job.getOverwrite().getGroupsList().contains(groupId)
+            || job.getOverwrite().getWritersList().contains(groupId)
         ? BackupWorks.savedRevision(job, groupId)
         : OptionalLong.empty();
   }

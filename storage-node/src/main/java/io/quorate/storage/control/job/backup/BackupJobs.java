@@ -8,12 +8,14 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RestoreCounts;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.backup.RestoreChecks;
 import io.quorate.model.backup.RestoreTally;
 import io.quorate.model.catalog.BackupWorkKind;
 import io.quorate.model.catalog.BackupWorks;
 import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.EtcdTenants;
 import io.quorate.model.catalog.LostShards;
 import io.quorate.model.catalog.Memberships;
 import io.quorate.model.catalog.VersionLosses;
@@ -171,7 +173,13 @@ public final class BackupJobs implements JobKind {
     }
     if (!step.getError().isEmpty()) {
       job.setResult(step.getError()).setError(step.getGroupId() + ": " + step.getDetail());
+      // The other groups must still commit, since some of them may have done so.
+      List<String> committing =
+          work.getCommitting()
+              ? Memberships.without(work.getGroupsList(), step.getGroupId())
+              : List.of();
       cancel(job, catalog);
+      work.addAllGroups(committing);
       return;
     }
     if (!step.getFallbackBackupId().isEmpty()) {
@@ -180,15 +188,12 @@ public final class BackupJobs implements JobKind {
     }
     List<String> others = Memberships.without(work.getGroupsList(), step.getGroupId());
     boolean isOver = others.equals(List.of(BackupWorks.NEWER)) && !job.hasOverwrite();
-    boolean awaitsCommit = others.isEmpty() && work.getPauses() && !work.getCommitting();
-    if (awaitsCommit) {
-      work.setCommitting(true);
-    } else {
-      work.clearGroups().addAllGroups(isOver ? List.of() : others);
-    }
+    work.clearGroups().addAllGroups(isOver ? List.of() : others);
+    // A restore that began before the upgrade has no plan, so only one group can pause for it.
     if (job.hasOverwrite()
-        && PauseRule.pauses(
-            work.getTenant(), step.getTracked(), job.getOverwrite().getOnline(), catalog)) {
+        && step.getTracked()
+        && EtcdTenants.isServed(work.getTenant())
+        && PauseRule.pauses(work.getTenant(), true, job.getOverwrite().getOnline(), catalog)) {
       job.getOverwriteBuilder().setPauses(true);
     }
     if (step.hasPart()) {
@@ -223,9 +228,30 @@ public final class BackupJobs implements JobKind {
         warn(step.getWarning(), job);
       }
     }
-    if (others.isEmpty() && !awaitsCommit) {
+    work.setLeastPauseMs(Math.max(work.getLeastPauseMs(), step.getLeastPauseMs()));
+    if (others.isEmpty()
+        && !beginNextPhase(work, step)
+        && (!work.getCommitting() || job.getError().isEmpty())) {
       finish(work, catalog);
     }
+  }
+
+  /** A restore that pauses its tenant plans, writes and commits. Returns false after the last. */
+  private static boolean beginNextPhase(BackupWork.Builder work, BackupStep last) {
+    RestoreCounts counts = work.getCounts();
+    if (!work.getPauses()
+        || work.getCommitting()
+        || (work.getPlanning()
+            && counts.getUndeleted() + counts.getOverwritten() + counts.getDeleted() == 0)) {
+      return false;
+    } else if (work.getPlanning()) {
+      work.clearPlanning().clearCounts().clearCountedGroups().clearBytesDone();
+    } else {
+      work.setCommitting(true);
+    }
+    work.addAllGroups(
+        work.getWritersCount() == 0 ? List.of(last.getGroupId()) : work.getWritersList());
+    return true;
   }
 
   /** Changes the tenants of a phase whose groups have all done their part. */
@@ -306,7 +332,9 @@ public final class BackupJobs implements JobKind {
   }
 
   private static void warnOfReplacedKeys(JobRecord.Builder job) {
-    if (!job.hasOverwrite() || job.getOverwrite().getGroupsList().contains(CatalogKeys.GROUP)) {
+    if (!job.hasOverwrite()
+        || job.getOverwrite().getGroupsList().contains(CatalogKeys.GROUP)
+        || job.getOverwrite().getPlanning()) {
       return;
     }
     boolean isRolledBack = job.getOverwrite().getPauses() && !job.getOverwrite().getCommitting();

@@ -133,11 +133,7 @@ public final class BackupStatusRequests implements Service {
             .orElseThrow(() -> ErrorCode.NOT_FOUND.error("the tenant no longer exists"));
     return surveyor
         .survey()
-        .ofTenant(
-            surveyor.cluster(view),
-            tenant,
-            request.getOwnBackups(),
-            () -> MonotonicClock.nowMs() > deadlineMs);
+        .ofTenant(surveyor.cluster(view), tenant, () -> MonotonicClock.nowMs() > deadlineMs);
   }
 
   public void stop() {

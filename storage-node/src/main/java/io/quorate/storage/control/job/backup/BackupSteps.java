@@ -9,11 +9,11 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.model.catalog.BackupWorks;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.JobPriorities;
+import io.quorate.model.job.PausingJobs;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.rows.JobPause;
 import io.quorate.storage.background.backup.store.BackupStore;
-import io.quorate.storage.control.job.step.PauseKeeper;
 import io.quorate.storage.control.job.step.StepRunner;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.RevisionException;
@@ -72,7 +72,9 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
             ? isMeta || !groups.contains(CatalogKeys.GROUP)
             : !isMeta || groups.size() == 1;
     return groups.contains(groupId) && isNext
-        ? Optional.of(work.getBackupId() + (work.getCommitting() ? "-commit" : ""))
+        ? Optional.of(
+            work.getBackupId()
+                + (work.getCommitting() ? "-commit" : work.getPlanning() ? "-plan" : ""))
         : Optional.empty();
   }
 
@@ -109,6 +111,7 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
               .setBackupId(work.getBackupId())
               .setGroupId(groupId)
               .setCommitting(work.getCommitting())
+              .setPlanning(work.getPlanning())
               .build();
       progress = new StepProgress(StepProgress.sizeOf(work, group, view), nowNanos);
       startedNanos = nowNanos;
@@ -122,7 +125,7 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
     @Override
     protected Optional<BackupStep> attempt(BooleanSupplier cancelled) {
       if (emptyResult.getCommitting()) {
-        pause().commit(PauseKeeper.commitOf(job));
+        pause().commit(job);
         return Optional.of(emptyResult);
       }
       if (nanoTime.getAsLong() - startedNanos < ARCHIVE_WAIT_NANOS
@@ -133,6 +136,11 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
       BackupStep.Builder result = emptyResult.toBuilder();
       copier.copy(group, job, () -> view, BackupSteps.this::priority, cancelled, copied, result);
       return Optional.of(result.setBytes(progress.totalBytes()).build());
+    }
+
+    @Override
+    protected boolean isPausing() {
+      return PausingJobs.isPausing(BackupWorks.current(job));
     }
 
     private JobPause pause() {
@@ -170,8 +178,7 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
         mostCopied = reached;
         progressedNanos = nowNanos;
       }
-      if (nowNanos - progressedNanos
-          >= (pause().isActive() ? MAX_PAUSED_STALL_NANOS : MAX_STALL_NANOS)) {
+      if (nowNanos - progressedNanos >= (isPausing() ? MAX_PAUSED_STALL_NANOS : MAX_STALL_NANOS)) {
         return Retry.NEVER;
       }
       attemptAt(nowNanos + RETRY_NANOS);

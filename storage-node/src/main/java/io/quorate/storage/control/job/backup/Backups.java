@@ -19,6 +19,7 @@ import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.EtcdTenants;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.LostShards;
+import io.quorate.model.catalog.Memberships;
 import io.quorate.model.catalog.MoveWorks;
 import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.model.job.Claim;
@@ -38,6 +39,7 @@ import io.quorate.storage.control.job.AffectedTenants;
 import io.quorate.storage.control.job.AffectedTenants.Affected;
 import io.quorate.storage.control.job.Jobs;
 import io.quorate.storage.control.job.raise.LostHistory;
+import io.quorate.storage.control.job.step.PauseRule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -171,6 +173,13 @@ final class Backups {
                 .setSource(tenant.getName())
                 .setUntilMs(request.getUntilMs())
                 .setPrefix(request.getPrefix()));
+    if (PauseRule.pauses(tenant, false, request.getOnline(), catalog)) {
+      job.getOverwriteBuilder()
+          .setPauses(true)
+          .setPlanning(true)
+          .setControllersStopped(request.getControllersStopped())
+          .addAllWriters(Memberships.without(keys.getGroupsList(), CatalogKeys.GROUP));
+    }
     if (request.hasSelected()) {
       FormatLevels.require(FormatLevel.FLEET, KeySelector.FEATURE, catalog);
       job.getOverwriteBuilder().setSelected(request.getSelected());

@@ -31,6 +31,7 @@ import io.quorate.storage.background.backup.store.BackupCuts;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupTenants;
 import io.quorate.storage.background.backup.takeover.ClusterFiles;
+import io.quorate.storage.background.backup.takeover.LivenessCheck;
 import io.quorate.storage.background.backup.takeover.Succession;
 import io.quorate.storage.cluster.catalog.BootstrapPlan;
 import io.quorate.storage.control.catalog.CatalogService;
@@ -38,6 +39,8 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
@@ -180,6 +183,9 @@ public record RestoreStart(
     requireWhole(backup, work);
     PointInTime.Target target = checkedTarget(work, backup, view, throttle, cancelled);
     if (work.hasTakeover() && !work.hasCut()) {
+      if (work.getTakeover().getIfStopped()) {
+        requireStopped(Succession.origins(backup, work.getTakeover()));
+      }
       // A backup that can't be restored stops nobody, and the archive grows until the old cluster
       // stops.
       new Succession(new ClusterFiles(store), view.getCluster().getClusterId())
@@ -189,7 +195,11 @@ public record RestoreStart(
               () -> Succession.awaitWindow(cancelled));
       target = checkedTarget(work, backup, view, throttle, cancelled);
     }
-    result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
+    // The size of the cluster's backup would tell a tenant's owner about the other tenants.
+    if (backup.shards() > 0 || !BackupWorkKind.of(work).isOfOneTenant()) {
+      result.setSize(size(work, backup));
+    }
+    result.setCut(target.cut()).setByClocks(!target.isConsistent());
     BackupWork found = reaching(work, target.cut());
     result.putAllRevisions(found.getRevisionsMap());
     if (kind.createsOneTenant() && FormatLevel.AUTHORS.isActiveIn(view)) {
@@ -204,6 +214,23 @@ public record RestoreStart(
       FormatLevel.ACCESS_CONTROL.require(view, "restoring this cluster to a time");
     }
     restoreCatalog(meta, job, new BackupContents(store, backup), target, cancelled);
+  }
+
+  /** Someone who restores a copy beside production must not stop production by accident. */
+  private void requireStopped(Set<String> origins) {
+    Optional<String> running;
+    try {
+      running =
+          new LivenessCheck(store, archiver.intervalMs(), Thread::sleep).firstRunning(origins);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("the node stops");
+    }
+    if (running.isPresent()) {
+      throw ErrorCode.CONFLICT.error(
+          "cluster %s, which made the backup, still runs, and nothing was restored; add --take-over to stop its writes, or --no-take-over to make a copy beside it"
+              .formatted(running.get()));
+    }
   }
 
   private void restoreCatalog(
@@ -269,7 +296,7 @@ public record RestoreStart(
     }
   }
 
-  /** What the groups will read. For one tenant of a cluster backup, that is an upper bound. */
+  /** What the groups will read. */
   private static BackupSize size(BackupWork work, BackupInfo backup) {
     int shards = work.getTenant().getShards();
     return BackupSize.newBuilder()

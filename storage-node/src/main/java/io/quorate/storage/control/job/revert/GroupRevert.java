@@ -14,13 +14,14 @@ import io.quorate.model.routing.ShardLayout;
 import io.quorate.model.routing.TenantRoute;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.storage.background.backup.rows.JobPause;
 import io.quorate.storage.background.backup.rows.KeyDifference;
+import io.quorate.storage.background.backup.rows.PausePlan;
 import io.quorate.storage.background.backup.rows.StateMerge;
 import io.quorate.storage.background.backup.rows.WriteBatch;
 import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.group.Group;
@@ -33,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -82,18 +82,22 @@ public final class GroupRevert {
     this.scope = job.getRevert().getScope();
     this.parts = RevertWorks.parts(scope);
     this.isSelected = RevertWorks.filter(scope);
-    TenantRoute found = RoutingTable.of(catalog).find(scope.getTenantId());
-    if (found == null) {
-      throw ErrorCode.NOT_FOUND.error("the tenant was deleted");
-    }
-    this.tenant = found;
-    this.current = found.layout(RevertWorks.start(scope), RevertWorks.end(scope));
+    this.tenant = route(scope, catalog);
+    this.current = tenant.layout(RevertWorks.start(scope), RevertWorks.end(scope));
     this.formerOwners = formerOwners;
     this.batch = new WriteBatch(group, throttle, cancelled, System::nanoTime);
     batch.recordAs(job, catalog);
     if (RevertWorks.writesInPause(job.getRevert())) {
       batch.writeWithin(new JobPause(group, scope.getTenantId(), jobId), catalog);
     }
+  }
+
+  static TenantRoute route(RevertScope scope, CatalogView catalog) {
+    TenantRoute found = RoutingTable.of(catalog).find(scope.getTenantId());
+    if (found == null) {
+      throw ErrorCode.NOT_FOUND.error("the tenant was deleted");
+    }
+    return found;
   }
 
   /** Whether each group of the tenant has a share of this revert. */
@@ -107,17 +111,29 @@ public final class GroupRevert {
    * @throws QuorateException REVISION_COMPACTED if the history is gone, or a key is undecided
    */
   public RevertCounts.Builder plan() {
+    try (StateView view = group.confirmedView()) {
+      PausePlan pause =
+          new PausePlan(group, view, scope.getTenantId(), scope.getControllersStopped());
+      RevertCounts.Builder counts = plan(view, pause);
+      return counts.setLeastPauseMs(scope.getOnline() ? 0 : pause.check(current.groups().size()));
+    }
+  }
+
+  private RevertCounts.Builder plan(StateView view, PausePlan pause) {
     RevertCounts.Builder counts = RevertCounts.newBuilder();
-    forEachDifference((view, key) -> {
-      count(key.effect(), counts);
-      if (key.effect() != RevertEffect.SKIP) {
-        int addedKeys = (key.wanted() == null ? 0 : 1) - (key.replaced() == null ? 0 : 1);
-        counts.setAddedKeys(counts.getAddedKeys() + addedKeys);
-        counts.setAddedBytes(counts.getAddedBytes() + key.addedBytes());
-      } else if (KeptState.isUndecided(key.wanted())) {
-        counts.setUndecided(counts.getUndecided() + 1);
-      }
-    });
+    forEachDifference(
+        view,
+        key -> {
+          count(key.effect(), counts);
+          pause.add(key);
+          if (key.effect() != RevertEffect.SKIP) {
+            int addedKeys = (key.wanted() == null ? 0 : 1) - (key.replaced() == null ? 0 : 1);
+            counts.setAddedKeys(counts.getAddedKeys() + addedKeys);
+            counts.setAddedBytes(counts.getAddedBytes() + key.addedBytes());
+          } else if (KeptState.isUndecided(key.wanted())) {
+            counts.setUndecided(counts.getUndecided() + 1);
+          }
+        });
     if (counts.getUndecided() > 0 && !scope.getSkipUndecided()) {
       // Staff can read the job, so it names no keys.
       throw ErrorCode.REVISION_COMPACTED.error(
@@ -154,52 +170,38 @@ public final class GroupRevert {
     return transaction.commit(tenant) ? Optional.of(counts.build()) : Optional.empty();
   }
 
-  /**
-   * Writes the differences, reads them back, and counts a key as skipped if a client has changed
-   * it.
-   */
+  /** Writes the differences, and counts a key as skipped if a client has changed it. */
   public RevertCounts.Builder write() {
-    forEachDifference((view, key) -> write(key));
-    batch.flush();
     RevertCounts.Builder counts = RevertCounts.newBuilder();
-    forEachDifference((view, key) ->
-        count(
-            key.effect() != RevertEffect.SKIP && isReverted(view, key)
-                ? key.effect()
-                : RevertEffect.SKIP,
-            counts));
+    try (StateView view = group.confirmedView()) {
+      forEachDifference(
+          view,
+          key -> {
+            boolean isWritten = !key.hasChanged() && key.effect() != RevertEffect.SKIP;
+            count(isWritten ? key.effect() : RevertEffect.SKIP, counts);
+            if (isWritten) {
+              batch.writeUntouched(key, key.ttlMs(group.nowMs()));
+            }
+          });
+    }
+    batch.flush();
+    return batch.failedConditions().isEmpty() ? counts : readBack();
+  }
+
+  /** A condition also fails for a key that an earlier attempt has written. */
+  private RevertCounts.Builder readBack() {
+    RevertCounts.Builder counts = RevertCounts.newBuilder();
+    try (StateView view = group.confirmedView()) {
+      forEachDifference(
+          view,
+          key ->
+              count(
+                  key.effect() != RevertEffect.SKIP && key.isWrittenIn(view)
+                      ? key.effect()
+                      : RevertEffect.SKIP,
+                  counts));
+    }
     return counts;
-  }
-
-  private void write(KeyDifference key) {
-    if (key.hasChanged()) {
-      return;
-    }
-    if (key.effect() == RevertEffect.DELETE) {
-      long[] unchanged = {Objects.requireNonNull(key.replaced()).visibleRevision()};
-      batch.delete(key.shard(), key.key(), new Condition.Revisions(unchanged));
-    } else if (key.effect() != RevertEffect.SKIP) {
-      batch.putUntouched(
-          key.shard(), key.key(), Objects.requireNonNull(key.wanted()), 0, key.since());
-    }
-  }
-
-  private boolean isReverted(StateView view, KeyDifference key) {
-    byte[] storeKey = key.storeKey();
-    Version latest = view.get(storeKey, view.position().revision());
-    if (RevertEffect.of(entry(key.key(), key.wanted()), entry(key.key(), latest), false)
-        == RevertEffect.NONE) {
-      return true;
-    }
-    boolean hasChanged =
-        key.hasChanged()
-            || (latest == null
-                ? view.isSupersededAfter(storeKey, key.since())
-                : latest.modRevision() > key.since());
-    if (!hasChanged) {
-      throw new IllegalStateException("a key was not reverted, although no client has changed it");
-    }
-    return false;
   }
 
   private static void count(RevertEffect effect, RevertCounts.Builder counts) {
@@ -211,30 +213,37 @@ public final class GroupRevert {
     }
   }
 
-  private void forEachDifference(BiConsumer<StateView, KeyDifference> sink) {
+  private void forEachDifference(StateView view, Consumer<KeyDifference> sink) {
     ShardLayout earlier = current.at(scope.getTargetMap());
     ShardLayout requested = current.at(scope.getReplacedMap());
     Map<Integer, String> earlierOwners = owners(earlier);
     Map<Integer, String> requestedOwners = owners(requested);
-    try (StateView view = group.confirmedView()) {
-      RevertHistory history = RevertHistory.of(group, view, jobId);
-      for (Map.Entry<Integer, String> shard : owners(current).entrySet()) {
-        if (shard.getValue().equals(group.groupId())) {
-          if (view.ownership().since(scope.getTenantId(), shard.getKey()) == 0) {
-            // Until then, the group's usage does not include the shard either.
-            throw ErrorCode.UNAVAILABLE.error("the group has not adopted the tenant's shards yet");
-          }
-          for (RevertScope part : parts) {
-            compare(
-                history,
-                target(shard.getKey(), part, earlierOwners),
-                state(shard.getKey(), part, requestedOwners, scope.getReplacedMap()),
-                requested.endedBy(),
-                key -> sink.accept(view, key));
-          }
-        }
+    RevertHistory history = RevertHistory.of(group, view, jobId);
+    for (int shard : ownShards(group, scope.getTenantId(), current)) {
+      for (RevertScope part : parts) {
+        compare(
+            history,
+            target(shard, part, earlierOwners),
+            state(shard, part, requestedOwners, scope.getReplacedMap()),
+            requested.endedBy(),
+            sink);
       }
     }
+  }
+
+  /** The shards of a layout that a group has; fails with UNAVAILABLE until it has adopted all. */
+  static List<Integer> ownShards(Group group, int tenantId, ShardLayout layout) {
+    List<Integer> shards =
+        owners(layout).entrySet().stream()
+            .filter(shard -> shard.getValue().equals(group.groupId()))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (shards.stream()
+        .anyMatch(shard -> group.machine().ownership().since(tenantId, shard) == 0)) {
+      // Until then, the group's usage does not include the shard either.
+      throw ErrorCode.UNAVAILABLE.error("the group has not adopted the tenant's shards yet");
+    }
+    return shards;
   }
 
   /**
@@ -275,17 +284,57 @@ public final class GroupRevert {
           comparedBytes += ROW_BYTES + storeKey.length + valueBytes(wanted) + valueBytes(replaced);
           byte[] key = StoreKeys.keyOf(storeKey);
           RevertEffect effect =
-              RevertEffect.of(entry(key, wanted), entry(key, replaced), scope.getOnlyDeleted());
-          if (effect != RevertEffect.NONE && isSelected.test(key)) {
-            sink.accept(new KeyDifference(shard, key, effect, wanted, replaced, since, false));
+              isSelected.test(key)
+                  ? effect(history.view(), wantedState, key, wanted, replaced)
+                  : RevertEffect.NONE;
+          if (effect != RevertEffect.NONE) {
+            sink.accept(
+                new KeyDifference(
+                    shard,
+                    key,
+                    effect,
+                    effect == RevertEffect.DELETE ? null : wanted,
+                    replaced,
+                    since,
+                    false));
           }
         });
+  }
+
+  /** A version whose lease has run out since counts as absent, as one whose TTL has passed. */
+  private RevertEffect effect(
+      StateView view,
+      RevertRead wantedState,
+      byte[] key,
+      @Nullable Version wanted,
+      @Nullable Version replaced) {
+    RevertEffect effect =
+        RevertEffect.of(entry(key, wanted), entry(key, replaced), scope.getOnlyDeleted());
+    if (effect == RevertEffect.NONE
+        || wanted == null
+        || !LeaseRow.hasEnded(view, scope.getTenantId(), wanted.leaseId())) {
+      return effect;
+    }
+    return wasRevoked(view, wantedState, wanted.leaseId())
+        ? RevertEffect.SKIP
+        : RevertEffect.of(null, entry(key, replaced), scope.getOnlyDeleted());
+  }
+
+  /** Whether a lease has ended before the deadline that it had in the wanted state. */
+  private boolean wasRevoked(StateView view, RevertRead wantedState, long leaseId) {
+    long oldest = view.compactRevisions().of(List.of(LeaseRow.rangeOf(scope.getTenantId())));
+    LeaseRow then =
+        isLocal(wantedState)
+            ? LeaseRow.at(
+                view, scope.getTenantId(), leaseId, Math.max(oldest, wantedState.getRevision()))
+            : null;
+    return then != null && then.expiresAtMs() > group.nowMs();
   }
 
   private StateMerge.SortedRows rows(RevertHistory history, RevertRead state) {
     return isLocal(state)
         ? history.rows(state)
-        : new RemoteRows(formerOwners, scope.getTenantId(), state);
+        : new RemoteRows(formerOwners, scope.getTenantId(), state, group::nowMs);
   }
 
   private boolean isLocal(RevertRead state) {
@@ -325,7 +374,9 @@ public final class GroupRevert {
         .build();
   }
 
-  private static @Nullable Entry entry(byte[] key, @Nullable Version version) {
-    return version == null ? null : version.entry(key, 0);
+  private @Nullable Entry entry(byte[] key, @Nullable Version version) {
+    return version == null
+        ? null
+        : version.entry(key, version.expires() ? Math.max(1, group.nowMs()) : 0);
   }
 }

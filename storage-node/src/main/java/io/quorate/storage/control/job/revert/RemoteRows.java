@@ -7,6 +7,7 @@ import io.quorate.storage.background.backup.rows.StateMerge;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.Version;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +19,13 @@ final class RemoteRows implements StateMerge.SortedRows {
 
   private final RevertHistory.Remote remote;
   private final int tenantId;
+  private final LongSupplier nowMs;
   private final RevertRead.Builder read;
   private RevertRows page = RevertRows.newBuilder().setMore(true).build();
   private int next;
 
-  RemoteRows(RevertHistory.Remote remote, int tenantId, RevertRead read) {
+  RemoteRows(RevertHistory.Remote remote, int tenantId, RevertRead read, LongSupplier nowMs) {
+    this.nowMs = nowMs;
     this.remote = remote;
     this.tenantId = tenantId;
     this.read = read.toBuilder();
@@ -47,8 +50,15 @@ final class RemoteRows implements StateMerge.SortedRows {
             row.getModRevision(),
             row.getModRevision(),
             row.getAbsent() ? 0 : 1,
-            row.getExpiresAtMs(),
+            localTime(row.getExpiresAtMs()),
             row.getLeaseId(),
             row.getValue().toByteArray()));
+  }
+
+  /** Each group has its own time. The deadlines of placeholders stay as they are. */
+  private long localTime(long ms) {
+    return ms <= 1 || ms == Long.MAX_VALUE || page.getNowMs() == 0
+        ? ms
+        : Math.max(1, ms - page.getNowMs() + nowMs.getAsLong());
   }
 }

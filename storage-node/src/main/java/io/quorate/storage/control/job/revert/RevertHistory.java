@@ -52,7 +52,7 @@ public record RevertHistory(StateView view, HeldRevision held) {
     return group.readState(view -> {
       RevertHistory history = of(group, view, read.getJobId());
       return switch (read.getReadCase()) {
-        case RANGE -> history.page(read);
+        case RANGE -> history.page(read).toBuilder().setNowMs(group.nowMs()).build();
         case SUPERSEDED -> history.superseded(read);
         case READ_NOT_SET ->
             throw QuorateException.invalid("unknown read of a revert; upgrade this node");

@@ -3,15 +3,15 @@ package io.quorate.storage.control.job.revert;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.model.job.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.rows.JobPause;
-import io.quorate.storage.control.job.step.PauseKeeper;
 import io.quorate.storage.control.job.step.StepRunner;
-import io.quorate.storage.data.apply.state.StoredHolds.HeldRevision;
+import io.quorate.storage.data.apply.state.TenantPause;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -84,55 +84,89 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
     /** Each tenant has a queue, so that no tenant takes all threads. */
     @Override
     protected OptionalInt queue() {
-      HeldRevision held = group.machine().storedHolds().byJob().get(job.getJobId());
-      return held != null && job.getRevert().getGroupsList().contains(group.groupId())
-          ? OptionalInt.of(held.tenantId())
+      RevertScope scope = job.getRevert().getScope();
+      boolean hasHistory =
+          scope.hasDeletion() || group.machine().storedHolds().byJob().containsKey(job.getJobId());
+      return hasHistory && job.getRevert().getGroupsList().contains(group.groupId())
+          ? OptionalInt.of(scope.getTenantId())
           : OptionalInt.empty();
+    }
+
+    @Override
+    protected boolean isPausing() {
+      return job.getRevert().getPauses() && !job.getRevert().getAtomic();
     }
 
     /** A group that has checked its history still needs it to write. */
     @Override
     protected boolean needsHistory() {
       return !job.getRevert().getCommitting()
+          && !job.getRevert().getScope().hasDeletion()
           && (!job.getRevert().getWriting() || super.needsHistory());
     }
 
     @Override
     protected Optional<RevertStep> attempt(BooleanSupplier cancelled) {
       int tenantId = job.getRevert().getScope().getTenantId();
+      BackgroundThrottle paced = throttle.withPriority(() -> job.getPriority());
+      boolean isDeletion = job.getRevert().getScope().hasDeletion();
       if (isCommit) {
-        pause().commit(PauseKeeper.commitOf(job));
+        if (isDeletion) {
+          new GroupDeletion(pause(), job, view, cancelled).delete(paced);
+        }
+        pause().commit(job);
         return Optional.of(emptyResult().build());
       } else if (group.machine().ownership().pause(tenantId).isActive() && !pause().isActive()) {
         // Writes that waited for that pause would keep its job from the tenant's queue.
         throw ErrorCode.UNAVAILABLE.error("the tenant is paused for another job");
       }
-      GroupRevert revert =
-          new GroupRevert(
-              group,
-              job,
-              view,
-              formerOwners,
-              throttle.withPriority(() -> job.getPriority()),
-              cancelled);
+      return Optional.of(
+          isDeletion
+              ? prepare(new GroupDeletion(pause(), job, view, cancelled))
+              : revert(
+                  new GroupRevert(group, job, view, formerOwners, paced, cancelled), cancelled));
+    }
+
+    private RevertStep prepare(GroupDeletion deletion) {
+      if (job.getRevert().getWriting()) {
+        return written(RevertCounts.newBuilder().setDeleted(deletion.begin()));
+      }
+      deletion.plan();
+      return emptyResult().build();
+    }
+
+    private RevertStep written(RevertCounts.Builder counts) {
+      RevertStep.Builder result = emptyResult().setCounts(counts);
+      if (pause().isActive()) {
+        TenantPause pause = pause().record();
+        result
+            .setPausedAt(pause.startRevision() - 1)
+            .setPausedAtMs(group.clock().wallMs() - (group.nowMs() - pause.stampMs()));
+      }
+      return result.build();
+    }
+
+    private RevertStep revert(GroupRevert revert, BooleanSupplier cancelled) {
+      int tenantId = job.getRevert().getScope().getTenantId();
       if (job.getRevert().getAtomic()) {
         RevertStep.Builder result = emptyResult();
         revert
             .writeAtomically(new RevertTransaction(group, job, view, cancelled))
             .ifPresent(result::setCounts);
-        return Optional.of(result.build());
+        return result.build();
       } else if (job.getRevert().getWriting()) {
-        return Optional.of(emptyResult().setCounts(revert.write()).build());
+        RevertCounts.Builder counts = revert.write();
+        pause().outlast(job.getRevert().getPlanned().getLeastPauseMs(), cancelled);
+        return written(counts);
       }
       RevertCounts.Builder counts = revert.plan();
       // A revert has one shard, or all groups, whose exact usages the job then adds up.
       Usage used =
           revert.coversAllGroups() ? group.machine().usage(tenantId) : usages.of(group, tenantId);
-      return Optional.of(
-          emptyResult()
-              .setCounts(counts.setUsedKeys(used.keys()).setUsedBytes(used.bytes()))
-              .setTracked(group.machine().tenantRevision(tenantId).isTracked())
-              .build());
+      return emptyResult()
+          .setCounts(counts.setUsedKeys(used.keys()).setUsedBytes(used.bytes()))
+          .setTracked(group.machine().tenantRevision(tenantId).isTracked())
+          .build();
     }
 
     private JobPause pause() {
@@ -148,13 +182,15 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
       boolean endsPause =
           isCommit
               ? failure.code() == ErrorCode.CONFLICT
+                  && pause().record().phase() != TenantPause.Phase.WRITING
               : pause().isActive() && !failure.code().isTransient();
       if (endsPause
+          || failure.code() == ErrorCode.PRECONDITION_FAILED
           || failure.code() == ErrorCode.REVISION_COMPACTED
           || failure.code() == ErrorCode.NOT_FOUND) {
         return Retry.NEVER;
       }
-      attemptAt(nanoTime.getAsLong() + RETRY_NANOS);
+      attemptAt(nanoTime.getAsLong() + (isPausing() ? 0 : RETRY_NANOS));
       return Retry.LATER;
     }
 

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.RevertWork;
 import io.quorate.model.kv.RevertEffect;
 import io.quorate.model.routing.TenantRoute;
 import io.quorate.proto.op.Compare;
+import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -66,6 +67,7 @@ final class RevertTransaction {
     long keys = plan.getRestored() + plan.getDeleted();
     return work.getScope().getMayBeAtomic()
         && !work.hasHandover()
+        && plan.getLeastPauseMs() == 0
         && keys > 1
         && keys <= Limits.MAX_TXN_OPERATIONS
         && plan.getComparedBytes() <= MAX_COMPARED_BYTES;
@@ -87,7 +89,10 @@ final class RevertTransaction {
     writes.add(
         key.wanted() == null
             ? new TxnStep.Delete(key.key())
-            : new TxnStep.Put(key.key(), key.wanted().value()));
+            : new TxnStep.Put(
+                key.key(),
+                key.wanted().value(),
+                new Lifetime(key.ttlMs(group.nowMs()), key.wanted().leaseId())));
   }
 
   /** Returns whether the writes are known to be applied. */

@@ -7,17 +7,20 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.JobRecordOrBuilder;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.Memberships;
 import io.quorate.model.job.Claim;
 import io.quorate.model.job.Claims;
 import io.quorate.model.job.Job;
+import io.quorate.model.job.PausingJobs;
 import io.quorate.model.job.RevertJob;
 import io.quorate.model.job.RevertWorks;
 import io.quorate.model.job.Use;
@@ -27,6 +30,7 @@ import io.quorate.model.routing.ShardLayout;
 import io.quorate.model.watch.Positions;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.control.admin.transaction.AuditLog;
+import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import io.quorate.storage.control.job.Deadline;
@@ -42,12 +46,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /**
  * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and a
  * failure ends the job with nothing changed, unless {@link KeptScopes} has a fallback. Then all
  * groups write, and none gives up because of another. Before that, one group tries to write a small
- * revert as one transaction.
+ * revert as one transaction. A larger one writes within a pause, which all groups commit in a third
+ * phase, or all roll back. A large deletion is such a revert, to the empty state.
  *
  * <p>During its first phase, a revert lets one move hand the tenant's shards over, and then starts
  * that phase again with the new owners. Any further move waits for it. So neither overlapping
@@ -68,6 +74,9 @@ public final class Reverts implements JobKind {
   /** How long a revert waits for a handover, which in turn may wait for earlier reverts. */
   private static final long MAX_YIELD_MS = 600_000;
 
+  /** The ten minutes of an idempotency key, after a deletion that has taken as long as that. */
+  private static final long DEDUPLICATION_MS = TimeUnit.MINUTES.toMillis(20);
+
   @Override
   public boolean owns(JobRecord job) {
     return Job.of(job) instanceof RevertJob;
@@ -80,7 +89,19 @@ public final class Reverts implements JobKind {
 
   private static JobRecord start(RevertScope requested, CatalogTransaction catalog) {
     String name = catalog.actor().getTenant();
-    catalog.describe(RevertWorks.KIND, RevertWorks.target(requested)).setTenant(name);
+    catalog
+        .describe(
+            requested.hasDeletion() ? RevertWorks.DELETION : RevertWorks.KIND,
+            RevertWorks.target(requested))
+        .setTenant(name);
+    if (requested.hasDeletion()) {
+      FormatLevels.require(FormatLevel.SAFE_DEFAULTS, "a large deletion in one step", catalog);
+      Optional<JobRecord> done = endedDeletion(requested, catalog);
+      if (done.isPresent()) {
+        catalog.audit().setAction(AuditLog.NO_LINE);
+        return done.get();
+      }
+    }
     if (requested.hasSelected()) {
       FormatLevels.require(FormatLevel.FLEET, KeySelector.FEATURE, catalog);
     }
@@ -124,9 +145,28 @@ public final class Reverts implements JobKind {
     return Jobs.save(job, catalog);
   }
 
+  /** The job of the first attempt of a request, which a retry must not repeat. */
+  private static Optional<JobRecord> endedDeletion(RevertScope scope, CatalogTransaction catalog) {
+    long lastId = catalog.getBytes(CatalogKeys.LAST_JOB_ID).map(CatalogNumbers::read).orElse(0L);
+    return LongStream.iterate(lastId, id -> id > Math.max(0, lastId - Jobs.KEPT_JOBS), id -> id - 1)
+        .mapToObj(id -> catalog.get(CatalogKeys.endedJob(id), JobRecord.parser()))
+        .flatMap(Optional::stream)
+        .takeWhile(job -> catalog.nowMs() - job.getStartedAtMs() < DEDUPLICATION_MS)
+        .filter(job -> job.getRevert().getCommitting() && job.getRevert().getScope().equals(scope))
+        .findFirst();
+  }
+
   private static RevertWork work(
       RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
     ShardLayout current = layout(scope, tenant, catalog);
+    if (scope.hasDeletion()) {
+      return RevertWork.newBuilder()
+          .setScope(scope)
+          .addAllGroups(current.groupIds())
+          .addAllOwners(current.groupIds())
+          .setYields(true)
+          .build();
+    }
     boolean mayCrossMoves = FormatLevels.isActive(FormatLevel.MOVE_CONTINUITY, catalog);
     RevertWork.Builder work =
         RevertWork.newBuilder().setScope(scope).addAllGroups(current.groupIds());
@@ -193,8 +233,17 @@ public final class Reverts implements JobKind {
         .filter(
             step -> step.getJobId() == job.getJobId() && RevertWorks.awaits(job.getRevert(), step))
         .findFirst()
-        .filter(step -> !step.getError().isEmpty() || !waitsForHandover(job, context))
+        .filter(step ->
+            !step.getError().isEmpty()
+                || !(waitsForHandover(job, context)
+                    || waitsForPause(job, context.view().getJobsList())))
         .map(AdvanceJobRequest.newBuilder()::setRevert);
+  }
+
+  /** Two jobs that had each paused some of a tenant's groups would wait for each other. */
+  private static boolean waitsForPause(JobRecordOrBuilder job, List<JobRecord> running) {
+    return !job.getRevert().getWriting()
+        && PausingJobs.of(running, job.getRevert().getScope().getTenantId()).isPresent();
   }
 
   /** A revert is urgent, so it waits for a move only while nothing but reverts hold that up. */
@@ -218,6 +267,9 @@ public final class Reverts implements JobKind {
     if (!RevertWorks.awaits(work, step)) {
       throw conflict("the group has done its part");
     }
+    if (step.getError().isEmpty() && waitsForPause(job, catalog.claims().running())) {
+      throw conflict("the tenant is paused for another job");
+    }
     if (work.getAtomic() && !step.hasCounts()) {
       work.clearAtomic();
       return;
@@ -233,11 +285,16 @@ public final class Reverts implements JobKind {
     List<String> others =
         work.getAtomic() ? List.of() : Memberships.without(work.getGroupsList(), step.getGroupId());
     add(step.getCounts(), work.getWriting() ? work.getDoneBuilder() : work.getPlannedBuilder());
-    if (RevertWorks.writesInPause(work) && step.getError().isEmpty()) {
-      work.setCommitting(true);
-      return;
+    if (step.getPausedAt() != 0) {
+      long firstMs = work.getPausedAtCount() == 0 ? Long.MAX_VALUE : work.getPausedAtMs();
+      work.putPausedAt(step.getGroupId(), step.getPausedAt())
+          .setPausedAtMs(Math.min(firstMs, step.getPausedAtMs()));
     }
     work.clearGroups().addAllGroups(others);
+    if (RevertWorks.writesInPause(work) && others.isEmpty() && step.getError().isEmpty()) {
+      work.setCommitting(true).addAllGroups(RevertWorks.owners(work));
+      return;
+    }
     if (!step.getError().isEmpty()) {
       fail(job, step.getError(), "in group %s, %s".formatted(step.getGroupId(), step.getDetail()));
       if (!work.getWriting() && catalog.cluster().getRecoveredAtMs() > job.getStartedAtMs()) {
@@ -256,6 +313,7 @@ public final class Reverts implements JobKind {
         .setSkipped(sum.getSkipped() + more.getSkipped())
         .setUndecided(sum.getUndecided() + more.getUndecided())
         .setComparedBytes(sum.getComparedBytes() + more.getComparedBytes())
+        .setLeastPauseMs(Math.max(sum.getLeastPauseMs(), more.getLeastPauseMs()))
         .setAddedKeys(sum.getAddedKeys() + more.getAddedKeys())
         .setAddedBytes(sum.getAddedBytes() + more.getAddedBytes())
         .setUsedKeys(sum.getUsedKeys() + more.getUsedKeys())
@@ -286,9 +344,12 @@ public final class Reverts implements JobKind {
     } else {
       work.setWriting(true).clearYields().addAllGroups(RevertWorks.owners(work));
       work.setAtomic(RevertTransaction.suits(work));
+      boolean needsPause =
+          work.getScope().hasDeletion()
+              || plan.getLeastPauseMs() > 0
+              || plan.getRestored() + plan.getDeleted() > 1;
       work.setPauses(
-          plan.getRestored() + plan.getDeleted() > 1
-              && PauseRule.pauses(tenant, isTracked, work.getScope().getOnline(), catalog));
+          needsPause && PauseRule.pauses(tenant, isTracked, work.getScope().getOnline(), catalog));
       if (plan.getRestored() + plan.getDeleted() > 0) {
         LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
       }
@@ -301,18 +362,20 @@ public final class Reverts implements JobKind {
 
   private static void fail(JobRecord.Builder job, String code, String reason) {
     boolean isWriting = job.getRevert().getWriting();
+    boolean isInPause = RevertWorks.writesInPause(job.getRevert());
     // A rollback needs the history too.
-    boolean isRolledBack =
-        RevertWorks.writesInPause(job.getRevert())
-            && !code.equals(ErrorCode.REVISION_COMPACTED.code());
+    boolean isRolledBack = isInPause && !code.equals(ErrorCode.REVISION_COMPACTED.code());
     job.setResult(code)
         .setError(
             (isWriting && !isRolledBack
                     ? "only some keys were reverted: "
                     : "nothing was changed: ")
                 + reason);
-    if (!isWriting) {
+    if (!isWriting || isInPause) {
       job.getRevertBuilder().clearGroups();
+    }
+    if (isRolledBack) {
+      job.getRevertBuilder().clearDone();
     }
   }
 
@@ -354,6 +417,9 @@ public final class Reverts implements JobKind {
   @Override
   public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
     job.getRevertBuilder().clearGroups();
+    if (RevertWorks.writesInPause(job.getRevert())) {
+      job.getRevertBuilder().clearDone();
+    }
     catalog.audit().setTenant(job.getActor().getTenant());
     if (job.getResult().equals(Jobs.OVERDUE)) {
       fail(job, Jobs.OVERDUE, job.getError());
@@ -377,7 +443,7 @@ public final class Reverts implements JobKind {
     }
     if (scope.hasKept()) {
       details.put("source", "kept versions");
-    } else {
+    } else if (!scope.hasDeletion()) {
       details.put("position", Positions.of(scope.getTargetMap()).text());
     }
     return details;

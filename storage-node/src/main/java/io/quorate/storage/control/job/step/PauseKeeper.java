@@ -9,8 +9,6 @@ import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.background.backup.rows.JobPause;
 import io.quorate.storage.background.backup.rows.PauseRollback;
 import io.quorate.storage.data.apply.state.TenantPause;
-import io.quorate.storage.data.command.Command;
-import io.quorate.storage.data.command.Command.Pause.Step;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.finding.Findings;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -51,11 +49,6 @@ public final class PauseKeeper {
     this.stopping = stopping;
   }
 
-  /** How a job commits. A revert has no backup to undo it, so it leaves the earlier history. */
-  public static Step commitOf(JobRecord job) {
-    return job.getOverwrite().getPauses() ? Step.COMMIT_AND_COMPACT : Step.COMMIT;
-  }
-
   public void tick(Group group, CatalogView view) {
     if (group.replica().isLeader()) {
       group
@@ -82,12 +75,15 @@ public final class PauseKeeper {
           () ->
               CompletableFuture.runAsync(
                   () -> new PauseRollback(own, throttle, cancelled).run(), threads));
-    } else if (job != null
-        && (job.getOverwrite().getCommitting() || job.getRevert().getCommitting())) {
-      end(
-          own,
-          () -> group.propose(new Command.Pause(commitOf(job), pause.tenantId(), pause.jobId())));
+    } else if (job != null && hasWritten(job)) {
+      end(own, () -> group.propose(own.commitOf(job)));
     }
+  }
+
+  /** A large deletion writes only after its decision, and then commits by itself. */
+  private static boolean hasWritten(JobRecord job) {
+    return job.getOverwrite().getCommitting()
+        || (job.getRevert().getCommitting() && !job.getRevert().getScope().hasDeletion());
   }
 
   private void end(JobPause pause, Supplier<CompletionStage<?>> work) {
@@ -124,9 +120,9 @@ public final class PauseKeeper {
                             .map(TenantRecord::getName)
                             .orElse(Integer.toString(pause.tenantId())),
                         TimeUnit.MILLISECONDS.toSeconds(nowMs - pause.stampMs()),
-                        (pause.phase() == TenantPause.Phase.WRITING
-                                ? "job %s restores its keys"
-                                : "the writes of job %s are undone")
+                        (pause.phase() == TenantPause.Phase.ROLLING_BACK
+                                ? "the writes of job %s are undone"
+                                : "job %s changes its keys")
                             .formatted(pause.jobId())),
                 "Check the quorum of meta, and the disks of group %s. A job that still writes can get a higher priority, or be cancelled."
                     .formatted(group.groupId())));

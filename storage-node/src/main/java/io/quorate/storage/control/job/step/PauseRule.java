@@ -11,17 +11,18 @@ public final class PauseRule {
   private PauseRule() {}
 
   /**
-   * The setting {@code etcd} alone does not decide, because every new tenant with one shard has it.
+   * Nodes of the previous release can pause only a tenant of etcd's API.
    *
    * @param isTracked whether the tenant's group reports that a client has used etcd's API
    * @param isOnline whether the request rules a pause out
    */
   public static boolean pauses(
       TenantRecord tenant, boolean isTracked, boolean isOnline, CatalogTransaction catalog) {
-    return isTracked
-        && !isOnline
-        && tenant.getShards() == 1
-        && EtcdTenants.isServed(tenant)
-        && FormatLevels.isActive(FormatLevel.FLEET, catalog);
+    return !isOnline
+        && tenant.getShards() > 0
+        && (FormatLevels.isActive(FormatLevel.SAFE_DEFAULTS, catalog)
+            || (isTracked
+                && EtcdTenants.isServed(tenant)
+                && FormatLevels.isActive(FormatLevel.FLEET, catalog)));
   }
 }

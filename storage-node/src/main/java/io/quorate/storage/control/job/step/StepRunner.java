@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
-  private static final int PAUSE_THREADS = 4;
+  private static final int PAUSE_THREADS = 8;
 
   protected final LongSupplier nanoTime;
   protected final HistoryNeeds needs;
@@ -102,6 +102,11 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
      * Empty while the step can't begin.
      */
     protected abstract OptionalInt queue();
+
+    /** Whether the job may have paused its tenant, in this group or in another. */
+    protected boolean isPausing() {
+      return false;
+    }
 
     /** Does the work. It returns nothing if it has set a time for another attempt. */
     protected abstract Optional<R> attempt(BooleanSupplier cancelled);
@@ -200,12 +205,7 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
       holds.renew(holder);
     }
     step.seenWork = allWork;
-    boolean isPausing =
-        step.group
-            .machine()
-            .ownership()
-            .pauses()
-            .anyMatch(pause -> pause.isActive() && pause.jobId() == key.jobId());
+    boolean isPausing = step.isPausing();
     boolean isDue = step.dueNanos.stream().anyMatch(due -> nanoTime.getAsLong() - due >= 0);
     OptionalInt queue = isDue ? step.queue() : OptionalInt.empty();
     if (queue.isPresent()) {
@@ -215,7 +215,7 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
         submit(queue.getAsInt(), key, step);
       }
     }
-    // A new leader may have queued the step before it has applied the start of the pause.
+
     if (isPausing && !pauseThreads.isShutdown() && step.isWaiting.getAndSet(false)) {
       pauseThreads.execute(() -> attempt(key, step));
     }

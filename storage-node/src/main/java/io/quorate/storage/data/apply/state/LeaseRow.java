@@ -7,8 +7,10 @@ import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LeaseKey;
 import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.Version;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored form of a lease. The lease and each key attached to it have one row each:
@@ -47,6 +49,37 @@ public record LeaseRow(
   /** The store key of a tenant's lease. */
   public static byte[] storeKey(int tenantId, long leaseId) {
     return StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.LEASES, name(tenantId, leaseId));
+  }
+
+  /** The rows of a tenant's leases, or for 0 of all tenants'. */
+  public static MvccStore.KeyRange rangeOf(int tenantId) {
+    return tenantId == 0
+        ? StoreKeys.keysOf(StoreKeys.OWN_TENANT, StoreKeys.LEASES, StoreKeys.LEASES)
+        : new MvccStore.KeyRange(storeKey(tenantId, 0), endOf(tenantId));
+  }
+
+  public static boolean isRow(byte[] storeKey) {
+    return StoreKeys.isOwn(storeKey)
+        && StoreKeys.shardOf(storeKey) == StoreKeys.LEASES
+        && storeKey.length == KEY_ROW_PREFIX_BYTES;
+  }
+
+  /** The lease of a row. */
+  public static long idOf(byte[] storeKey) {
+    return new ByteReader(storeKey, storeKey.length - Long.BYTES, Long.BYTES).i64();
+  }
+
+  /** A lease as it was at a revision; null if it did not exist, or was ending. */
+  public static @Nullable LeaseRow at(StateView view, int tenantId, long leaseId, long revision) {
+    byte[] storeKey = storeKey(tenantId, leaseId);
+    Version stored = view.get(storeKey, revision);
+    LeaseRow row = stored == null ? null : read(storeKey, stored.value());
+    return row == null || row.isDraining() ? null : row;
+  }
+
+  /** Whether a key can't be attached to a lease any more; false for 0, which is no lease. */
+  public static boolean hasEnded(StateView view, int tenantId, long leaseId) {
+    return leaseId != 0 && at(view, tenantId, leaseId, view.position().revision()) == null;
   }
 
   /** The exclusive end of the key range of a tenant's leases. */

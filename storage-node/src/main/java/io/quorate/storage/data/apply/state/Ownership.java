@@ -104,6 +104,7 @@ public final class Ownership {
         write.epoch() == ReadOperation.FORMER_OWNER
             && write instanceof Operation.Revise revise
             && (revise.action() == Operation.Revise.Action.COMPACT
+                || revise.action() == Operation.Revise.Action.COMPACT_FOR_CLIENTS
                 || revise.action() == Operation.Revise.Action.PURGE);
     return isOfHistory
         ? epochOf(write.tenantId(), write.shard()) != 0
@@ -113,6 +114,11 @@ public final class Ownership {
   /** Whether the group serves a request for all of some shards, as {@link #owns} says. */
   public boolean ownsAll(int tenantId, BitSet shards, long epoch) {
     return shards.stream().allMatch(shard -> owns(tenantId, shard, epoch));
+  }
+
+  /** Whether a transaction over several groups may begin its part in some shards. */
+  public boolean admitsPart(int tenantId, BitSet shards, long epoch) {
+    return ownsAll(tenantId, shards, epoch) && !pause(tenantId).isActive();
   }
 
   /**

@@ -38,7 +38,8 @@ public record RevisionHistory(StateView view, int tenantId, TenantRevision recor
         : found;
   }
 
-  private long withSameKeys(long revision, long oldest) {
+  /** As {@link #retained}, but also within a pause. */
+  public long withSameKeys(long revision, long oldest) {
     if (revision >= oldest) {
       return revision;
     } else if (!record.isTracked()) {

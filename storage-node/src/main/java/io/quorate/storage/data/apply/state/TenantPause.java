@@ -13,9 +13,9 @@ import io.quorate.storage.data.mvcc.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's record of the last pause of a tenant with one shard. While a pause lasts, only its job
- * reads and writes the tenant's keys, so clients see all of the job's writes or none. The record
- * stays when the pause has ended, so that late writes of the job are rejected. Immutable.
+ * A group's record of the last pause of a tenant. While a pause lasts, only its job reads and
+ * writes the tenant's keys, so clients see all of the job's writes or none. The record stays when
+ * the pause has ended, so that late writes of the job are rejected. Immutable.
  *
  * <pre>
  * key   = tenant:i32=0 kind:u16=18 tenant:i32
@@ -52,7 +52,9 @@ public record TenantPause(
     WRITING(1),
     ROLLING_BACK(2),
     COMMITTED(3),
-    ROLLED_BACK(4);
+    ROLLED_BACK(4),
+    /** Before {@link #WRITING}: the transactions over several groups that had begun are ending. */
+    DRAINING(5);
 
     private final int code;
 
@@ -69,7 +71,7 @@ public record TenantPause(
   }
 
   public boolean isActive() {
-    return phase == Phase.WRITING || phase == Phase.ROLLING_BACK;
+    return phase != Phase.COMMITTED && phase != Phase.ROLLED_BACK;
   }
 
   /** Whether the pause was active at any time from a revision on. */
@@ -135,12 +137,13 @@ public record TenantPause(
   }
 
   /** Whether a tenant was paused at a revision, so that its keys then may be a partial state. */
-  static boolean covers(StateView view, int tenantId, long revision) {
+  public static boolean covers(StateView view, int tenantId, long revision) {
     if (!view.ownership().pause(tenantId).reachesPast(revision)) {
       return false;
     }
     Version stored = view.get(storeKey(tenantId), revision);
-    return stored != null && read(tenantId, stored.value()).isActive();
+    Phase then = stored == null ? Phase.ROLLED_BACK : read(tenantId, stored.value()).phase();
+    return then == Phase.WRITING || then == Phase.ROLLING_BACK;
   }
 
   public static byte[] storeKey(int tenantId) {

@@ -150,7 +150,7 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
     } else if (!applier.open().stagesInDoubt(tenantId, term).isEmpty()) {
       // Those may be committed, and must then get their place in the order first.
       return Outcomes.refusal(ErrorCode.UNAVAILABLE);
-    } else if (!ownership.ownsAll(tenantId, part.shards(), part.operation().epoch())) {
+    } else if (!ownership.admitsPart(tenantId, part.shards(), part.operation().epoch())) {
       return Outcomes.refusal(ErrorCode.STALE_EPOCH);
     }
     TxnReply earlier =

@@ -81,7 +81,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
   }
 
   private @Nullable Outcome refusal(CommitCommand.Prepare prepare, GroupPart part, KeyLocks locks) {
-    if (!ownership.ownsAll(tenantId, part.shards(), part.operation().epoch())) {
+    if (!ownership.admitsPart(tenantId, part.shards(), part.operation().epoch())) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
     if (part.operation() instanceof Operation.Idempotent request) {

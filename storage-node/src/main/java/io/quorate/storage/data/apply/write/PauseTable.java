@@ -1,6 +1,7 @@
 package io.quorate.storage.data.apply.write;
 
 import io.quorate.model.sharing.SharedMap;
+import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.StoredHolds;
@@ -19,8 +20,9 @@ import java.util.TreeMap;
  * steps may be late or repeated. On the apply thread.
  *
  * <pre>
- * WRITING -> COMMITTED
- * WRITING -> ROLLING_BACK -> ROLLED_BACK
+ * [DRAINING ->] WRITING -> COMMITTED
+ * [DRAINING ->] WRITING -> ROLLING_BACK -> ROLLED_BACK
+ * DRAINING -> ROLLED_BACK
  * </pre>
  */
 public final class PauseTable {
@@ -49,20 +51,33 @@ public final class PauseTable {
 
   /** Applies a step at the revision after a position, and returns whether it has fitted. */
   public boolean apply(
-      Command.Pause command, Ownership ownership, StoredHolds holds, Position before) {
+      Command.Pause command,
+      Ownership ownership,
+      StoredHolds holds,
+      OpenTransactions transactions,
+      Position before) {
+    boolean isDrained = !transactions.has(command.tenantId());
     TenantPause last = ownership.pause(command.tenantId());
     long next = before.revision() + 1;
     Phase phase = last.jobId() == command.jobId() ? last.phase() : null;
     TenantPause changed =
         switch (command.step()) {
           case BEGIN ->
-              phase == null && mayBegin(command.tenantId(), ownership, holds)
-                  ? begun(command, last, next, before.stampMs())
+              (phase == null && mayBegin(command.tenantId(), ownership, holds))
+                      || (phase == Phase.DRAINING && isDrained)
+                  ? begun(
+                      command,
+                      last,
+                      isDrained ? Phase.WRITING : Phase.DRAINING,
+                      next,
+                      before.stampMs())
                   : null;
+          case COMMIT_AND_DELIVER ->
+              phase == Phase.WRITING ? last.in(Phase.COMMITTED, next, false) : null;
           case COMMIT, COMMIT_AND_COMPACT ->
               phase == Phase.WRITING ? last.in(Phase.COMMITTED, next, true) : null;
           case ROLL_BACK ->
-              phase == Phase.WRITING ? last.in(Phase.ROLLING_BACK, next, false) : null;
+              phase == Phase.WRITING || phase == Phase.DRAINING ? rolledBack(last, next) : null;
           case END_ROLLBACK ->
               phase == Phase.ROLLING_BACK
                   ? last.in(Phase.ROLLED_BACK, next, hasChangedKeys(last))
@@ -72,7 +87,7 @@ public final class PauseTable {
       return false;
     }
     write(changed);
-    if (changed.reloadRevision() == next) {
+    if (changed.reloadRevision() == next || changed.phase() == Phase.COMMITTED) {
       tenants.advance(writer, changed.tenantId(), next);
     }
     return true;
@@ -81,13 +96,14 @@ public final class PauseTable {
   /** A job that still holds the history has yet to read its commit from the record. */
   private static boolean mayBegin(int tenantId, Ownership ownership, StoredHolds holds) {
     TenantPause last = ownership.pause(tenantId);
-    return ownership.since(tenantId, 0) != 0
+    return ownership.shards(tenantId).findAny().isPresent()
         && !ownership.move(tenantId).isPaused()
         && !last.isActive()
         && !(last.phase() == Phase.COMMITTED && holds.byJob().containsKey(last.jobId()));
   }
 
-  private TenantPause begun(Command.Pause command, TenantPause last, long revision, long stampMs) {
+  private TenantPause begun(
+      Command.Pause command, TenantPause last, Phase phase, long revision, long stampMs) {
     return new TenantPause(
         command.tenantId(),
         command.jobId(),
@@ -95,9 +111,15 @@ public final class PauseTable {
         revision,
         tenants.of(command.tenantId()).current(revision),
         stampMs,
-        Phase.WRITING,
+        phase,
         revision,
         last.reloadRevision());
+  }
+
+  /** The changes while a pause drains are those of transactions, which must stay. */
+  private static TenantPause rolledBack(TenantPause pause, long revision) {
+    return pause.in(
+        pause.phase() == Phase.DRAINING ? Phase.ROLLED_BACK : Phase.ROLLING_BACK, revision, false);
   }
 
   private boolean hasChangedKeys(TenantPause pause) {
@@ -110,8 +132,8 @@ public final class PauseTable {
   public void recovered(long revision) {
     new TreeMap<>(records)
         .values().stream()
-            .filter(pause -> pause.phase() == Phase.WRITING)
-            .forEach(pause -> write(pause.in(Phase.ROLLING_BACK, revision, false)));
+            .filter(pause -> pause.phase() == Phase.WRITING || pause.phase() == Phase.DRAINING)
+            .forEach(pause -> write(rolledBack(pause, revision)));
   }
 
   /** Deletes the record of a tenant that is being removed. */

@@ -92,11 +92,7 @@ public final class TenantRevisions {
       if (change.keys != null) {
         change.keys.sort(Arrays::compareUnsigned);
       }
-      write(
-          writer,
-          tenantId,
-          new TenantRevision(revision, before.compactRevision(), before.emptyAt(), change.keys),
-          revision);
+      write(writer, tenantId, before.changedAt(revision, before.emptyAt(), change.keys), revision);
     });
     changed.clear();
   }
@@ -110,7 +106,11 @@ public final class TenantRevisions {
     new TreeMap<>(records)
         .forEach((tenantId, before) -> {
           if (before.isTracked()) {
-            write(writer, tenantId, new TenantRevision(revision, revision, 0, List.of()), revision);
+            write(
+                writer,
+                tenantId,
+                new TenantRevision(revision, revision, revision, 0, List.of()),
+                revision);
           }
         });
   }
@@ -119,11 +119,7 @@ public final class TenantRevisions {
   void advance(KeyWriter writer, int tenantId, long revision) {
     TenantRevision before = of(tenantId);
     if (before.isTracked()) {
-      write(
-          writer,
-          tenantId,
-          new TenantRevision(revision, before.compactRevision(), before.emptyAt(), List.of()),
-          revision);
+      write(writer, tenantId, before.changedAt(revision, before.emptyAt(), List.of()), revision);
     }
   }
 
@@ -145,11 +141,7 @@ public final class TenantRevisions {
   public void release(KeyWriter writer, int tenantId, long revision) {
     TenantRevision before = of(tenantId);
     if (before.isTracked()) {
-      write(
-          writer,
-          tenantId,
-          new TenantRevision(revision, before.compactRevision(), 0, null),
-          revision);
+      write(writer, tenantId, before.changedAt(revision, 0, null), revision);
     }
   }
 
@@ -173,12 +165,12 @@ public final class TenantRevisions {
       KeyWriter writer, Operation.Revise operation, boolean isEmpty, long revision) {
     TenantRevision before = of(operation.tenantId());
     long next = revision + 1;
-    long compact = before.compactRevision();
+
     TenantRevision after = null;
     switch (operation.action()) {
       case TRACK -> {
         if (!before.isTracked()) {
-          after = new TenantRevision(next, compact, isEmpty ? next : 0, List.of());
+          after = before.changedAt(next, isEmpty ? next : 0, List.of());
         }
       }
       case PURGE ->
@@ -186,15 +178,22 @@ public final class TenantRevisions {
       case RAISE -> {
         next = Math.max(next, Math.min(operation.revision(), Command.RaiseRevision.MAX_FLOOR));
         lastRaise = next;
-        after = new TenantRevision(before.isTracked() ? next : 0, compact, 0, List.of());
+        after = before.changedAt(before.isTracked() ? next : 0, 0, List.of());
       }
-      case COMPACT -> {
+      case COMPACT, COMPACT_FOR_CLIENTS -> {
+        boolean erases = operation.action() == Operation.Revise.Action.COMPACT;
         long current = before.current(revision);
         long wanted = operation.revision() == 0 ? current : operation.revision();
         if (wanted > current) {
           return new Applied(new Outcome.Refused(ErrorCode.REVISION_IN_FUTURE), revision);
-        } else if (wanted > compact) {
-          after = new TenantRevision(before.lastChange(), wanted, before.emptyAt(), before.keys());
+        } else if (wanted > (erases ? before.erasedRevision() : before.compactRevision())) {
+          after =
+              new TenantRevision(
+                  before.lastChange(),
+                  Math.max(wanted, before.compactRevision()),
+                  erases ? wanted : before.erasedRevision(),
+                  before.emptyAt(),
+                  before.keys());
         } else if (operation.revision() != 0) {
           return new Applied(new Outcome.Refused(ErrorCode.REVISION_COMPACTED), revision);
         }

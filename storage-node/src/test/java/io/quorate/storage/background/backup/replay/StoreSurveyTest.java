@@ -261,7 +261,7 @@ class StoreSurveyTest {
   }
 
   private RestorableTimes allTimes() {
-    return survey.ofTenant(surveyed(), TENANT, false, () -> false).tenants().get(0);
+    return survey.ofTenant(surveyed(), TENANT, () -> false).tenants().get(0);
   }
 
   @Test

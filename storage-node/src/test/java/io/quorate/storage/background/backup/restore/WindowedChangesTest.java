@@ -1,6 +1,5 @@
 package io.quorate.storage.background.backup.restore;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
@@ -64,12 +63,15 @@ class WindowedChangesTest {
   }
 
   @Test
-  void theValuesOfLeasedKeysTakeNoMemory() {
-    for (int i = 0; i < 100; i++) {
-      change(("event" + i).getBytes(UTF_8), 10_000, 7);
-    }
-    assertThat(sorted(105_000)).hasSize(100);
-    assertThat(passes).isOne();
+  void aLeasedKeyKeepsItsValue() {
+    assertThat(
+            new WindowedChanges(
+                    sink -> sink.accept(new byte[1], new Version(1, 1, 1, 0, 7, new byte[9])),
+                    1_000)
+                .next()
+                .version()
+                .value())
+        .hasSize(9);
   }
 
   @Test

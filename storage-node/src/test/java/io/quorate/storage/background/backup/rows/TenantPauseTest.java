@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
@@ -45,6 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The pause of a tenant in a group without Raft, as its clients and its job see it. */
 class TenantPauseTest {
+  private static final JobRecord REVERT = JobRecord.getDefaultInstance();
+  private static final JobRecord RESTORE =
+      JobRecord.newBuilder().setOverwrite(BackupWork.getDefaultInstance()).build();
   private static final int TENANT = 11;
   private static final int OTHER = 12;
   private static final long JOB = 7;
@@ -157,7 +162,7 @@ class TenantPauseTest {
     CompletableFuture<ReadResult> open = watch(revision(), 60_000);
     long last = revision();
 
-    writeAsJob(job.begin(1), put(TENANT, "a", "new"));
+    writeAsJob(job.begin(1, () -> false), put(TENANT, "a", "new"));
 
     assertThat(open).isCompletedWithValue(new ReadResult.Changed(last, List.of()));
     assertThat(watch(last, 60_000).join()).isInstanceOf(ReadResult.Refused.class);
@@ -174,12 +179,12 @@ class TenantPauseTest {
 
   @Test
   void aCommitEndsAllWatchesAndHidesThePartialStates() {
-    long token = job.begin(1);
+    long token = job.begin(1, () -> false);
     writeAsJob(token, put(TENANT, "a", "new"));
     long partial = revision();
     writeAsJob(token, put(TENANT, "b", "new"));
 
-    job.commit(Step.COMMIT);
+    job.commit(REVERT);
 
     long after = group.machine().tenantRevision(TENANT).lastChange();
     assertThat(List.of(get("a", after), get("b", 0), get("a", before), get("a", partial)))
@@ -192,11 +197,11 @@ class TenantPauseTest {
 
   @Test
   void theCommitOfARestoreCompactsTheTenantOnce() {
-    writeAsJob(job.begin(1), put(TENANT, "a", "new"));
+    writeAsJob(job.begin(1, () -> false), put(TENANT, "a", "new"));
 
-    job.commit(Step.COMMIT_AND_COMPACT);
+    job.commit(RESTORE);
     long committed = revision();
-    job.commit(Step.COMMIT_AND_COMPACT);
+    job.commit(RESTORE);
     rollBack();
 
     assertThat(revision()).isEqualTo(committed);
@@ -214,16 +219,16 @@ class TenantPauseTest {
             "t".getBytes(UTF_8),
             "old".getBytes(UTF_8),
             Lifetime.ofTtl(3_600_000)));
-    long token = job.begin(1);
+    long token = job.begin(1, () -> false);
     writeAsJob(token, put(TENANT, "a", "new"));
-    assertThat(job.begin(2)).as("the token of a new leader").isEqualTo(token);
+    assertThat(job.begin(2, () -> false)).as("the token of a new leader").isEqualTo(token);
     writeAsJob(token, new Operation.Delete(TENANT, 0, 1, Condition.ALWAYS, "b".getBytes(UTF_8)));
     writeAsJob(token, put(TENANT, "c", "new"));
     writeAsJob(token, put(TENANT, "t", "new"));
     apply(new Command.Compact(revision()));
     apply(new Command.Pause(Step.ROLL_BACK, TENANT, JOB));
     assertThat(writeAsJob(token, put(TENANT, "d", "late"))).isEqualTo(FENCED);
-    assertThatThrownBy(() -> job.commit(Step.COMMIT)).isInstanceOf(QuorateException.class);
+    assertThatThrownBy(() -> job.commit(REVERT)).isInstanceOf(QuorateException.class);
 
     rollBack();
 
@@ -232,12 +237,12 @@ class TenantPauseTest {
     assertThat(group.machine().nextExpiryMs()).isLessThan(Long.MAX_VALUE);
     assertThat(watch(pause().startRevision() - 1, 0).join())
         .isInstanceOf(ReadResult.Compacted.class);
-    assertThatThrownBy(() -> job.begin(3)).hasMessageContaining("given up");
+    assertThatThrownBy(() -> job.begin(3, () -> false)).hasMessageContaining("given up");
   }
 
   @Test
   void aRollbackWithoutWritesEndsNoWatch() {
-    var _ = job.begin(1);
+    var _ = job.begin(1, () -> false);
 
     rollBack();
     write(put(TENANT, "c", "client"));
@@ -252,14 +257,14 @@ class TenantPauseTest {
         new Command.CatalogUpdate(
             List.of(),
             List.of(StoredHolds.hold(JOB, new StoredHolds.HeldRevision(before, 1, TENANT)))));
-    var _ = job.begin(1);
-    assertThatThrownBy(() -> next.begin(1)).hasMessageContaining("another job");
-    job.commit(Step.COMMIT);
-    assertThatThrownBy(() -> next.begin(1)).hasMessageContaining("another job");
+    var _ = job.begin(1, () -> false);
+    assertThatThrownBy(() -> next.begin(1, () -> false)).hasMessageContaining("another job");
+    job.commit(REVERT);
+    assertThatThrownBy(() -> next.begin(1, () -> false)).hasMessageContaining("another job");
 
     apply(new Command.CatalogUpdate(List.of(), List.of(StoredHolds.release(JOB))));
 
-    assertThat(next.begin(1)).isEqualTo(pause().token());
+    assertThat(next.begin(1, () -> false)).isEqualTo(pause().token());
   }
 
   @Test
@@ -268,11 +273,11 @@ class TenantPauseTest {
     apply(new Command.Move(MoveCommand.newBuilder().setMove(move).setBeginExport(true).build()));
     Command freeze =
         new Command.Move(MoveCommand.newBuilder().setMove(move).setFreeze(true).build());
-    var _ = job.begin(1);
+    var _ = job.begin(1, () -> false);
 
     apply(freeze);
     assertThat(group.machine().ownership().move(TENANT).isPaused()).isFalse();
-    job.commit(Step.COMMIT);
+    job.commit(REVERT);
     apply(freeze);
 
     assertThat(group.machine().ownership().move(TENANT).isPaused()).isTrue();
@@ -280,18 +285,18 @@ class TenantPauseTest {
 
   @Test
   void aRecoveryRulesTheCommitOutAndThePauseEnds() {
-    writeAsJob(job.begin(1), put(TENANT, "a", "new"));
+    writeAsJob(job.begin(1, () -> false), put(TENANT, "a", "new"));
 
     apply(new Command.RaiseRevision(1_000, revision()));
 
-    assertThatThrownBy(() -> job.commit(Step.COMMIT)).hasMessageContaining("recovered");
+    assertThatThrownBy(() -> job.commit(REVERT)).hasMessageContaining("recovered");
     rollBack();
     assertThat(job.isActive()).isFalse();
   }
 
   @Test
   void anyOtherRaiseWaitsForTheEndOfThePause() {
-    writeAsJob(job.begin(1), put(TENANT, "a", "new"));
+    writeAsJob(job.begin(1, () -> false), put(TENANT, "a", "new"));
 
     apply(new Command.RaiseRevision(1_000));
     rollBack();
@@ -303,19 +308,19 @@ class TenantPauseTest {
 
   @Test
   void aFloorHoldsTheGroupOnlyAfterThePause() {
-    long token = job.begin(1);
+    long token = job.begin(1, () -> false);
 
     group.hold().below(1_000);
 
     assertThat(group.hold().isActive()).isFalse();
     writeAsJob(token, put(TENANT, "a", "new"));
-    job.commit(Step.COMMIT);
+    job.commit(REVERT);
     assertThat(group.hold().isActive()).isTrue();
   }
 
   @Test
   void theImportOfAnotherTenantLeavesTheHistoryOfARollback() {
-    writeAsJob(job.begin(1), put(TENANT, "a", "new"));
+    writeAsJob(job.begin(1, () -> false), put(TENANT, "a", "new"));
     write(new Operation.Revise(OTHER, 0, 1, Operation.Revise.Action.RAISE, 1_000_000_000_000L));
     write(new Operation.Revise(OTHER, 0, 1, Operation.Revise.Action.COMPACT, 0));
 
@@ -326,7 +331,7 @@ class TenantPauseTest {
 
   @Test
   void aRollbackEndsOnAFullDiskAndDiscardsNoHistory() {
-    long token = job.begin(1);
+    long token = job.begin(1, () -> false);
     writeAsJob(token, put(TENANT, "a", "new"));
     List<String> created = List.of("c", "d", "e", "f", "g", "h");
     created.forEach(key -> writeAsJob(token, put(TENANT, key, "x".repeat(500_000))));
@@ -363,7 +368,7 @@ class TenantPauseTest {
 
   @Test
   void theRemovalOfATenantDeletesItsPause() {
-    var _ = job.begin(1);
+    var _ = job.begin(1, () -> false);
 
     apply(new Command.RemoveTenant(TENANT, 100));
 

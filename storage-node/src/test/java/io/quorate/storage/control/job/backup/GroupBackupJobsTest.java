@@ -250,6 +250,7 @@ final class GroupBackupJobsTest {
         .getBackupBuilder()
         .setGroupId(groupId)
         .setBackupId(BackupWorks.current(job).getBackupId())
+        .setPlanning(BackupWorks.current(job).getPlanning())
         .setError(error);
     return change(step).getJob();
   }

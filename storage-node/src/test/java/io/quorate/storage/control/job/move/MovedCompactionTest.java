@@ -88,6 +88,14 @@ final class MovedCompactionTest {
   }
 
   @Test
+  void aFormerOwnerKeepsTheHistoryThatOnlyClientsGiveUp() {
+    finish(FormatLevel.MOVE_CONTINUITY);
+    revise("g1", ReadOperation.FORMER_OWNER, Action.COMPACT_FOR_CLIENTS, 4);
+    assertThat(compactRevision("g1")).isEqualTo(4);
+    assertThat(cluster.groups.get("g1").machine().tenantRevision(TENANT).erasedRevision()).isZero();
+  }
+
+  @Test
   void aReturnDoesNotLowerTheCompactRevision() {
     finish(FormatLevel.MOVE_CONTINUITY);
     compactAtFormerOwner(4);

@@ -155,13 +155,15 @@ final class RevertAcrossMovesTest {
   }
 
   @Test
-  void anEarlierVersionWithATtlIsSkipped() throws InterruptedException {
+  void anEarlierVersionKeepsItsDeadline() throws InterruptedException {
     cluster.put("temporary", "v", Lifetime.ofTtl(3_600_000));
     before = cluster.position();
     cluster.delete("temporary");
     cluster.move("g2", 0, 3);
     begin();
-    assertThat(cluster.finish().getRevert().getDone()).isEqualTo(counts(0, 0, 1));
+    assertThat(cluster.finish().getRevert().getDone()).isEqualTo(counts(1, 0, 0));
+    assertThat(cluster.version("temporary").expiresAtMs() - cluster.groups.get("g2").nowMs())
+        .isBetween(3_500_000L, 3_600_000L);
   }
 
   @Test
@@ -184,7 +186,7 @@ final class RevertAcrossMovesTest {
         .isFalse();
     // Another leader repeats the writes.
     cluster.run("g2");
-    assertThat(cluster.finishPhase().getRevert().getDone()).isEqualTo(counts(16, 8, 0));
+    assertThat(cluster.finish().getRevert().getDone()).isEqualTo(counts(16, 8, 0));
     cluster.updateHolds();
     compact("g1");
   }
@@ -311,7 +313,7 @@ final class RevertAcrossMovesTest {
     assertThat(job.getRevert().getDone()).isEqualTo(counts(16, 8, 0));
     assertThat(Job.of(job).info().warning()).isNull();
     assertThat(cluster.keys()).isEqualTo(wanted);
-    assertThat(cluster.position()).containsEntry("g1", revision + 1);
+    assertThat(cluster.version("deleted0").modRevision()).isEqualTo(revision + 1);
   }
 
   @Test

@@ -37,6 +37,7 @@ import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The real catalog rules, moves and reverts on three groups, without Raft or a network. The
@@ -92,6 +95,32 @@ final class RevertCluster implements AutoCloseable {
 
   private void apply(String groupId, Command command) {
     var _ = groups.get(groupId).propose(command).toCompletableFuture().join();
+  }
+
+  /** Applies an operation of a lease in each of the tenant's groups. */
+  void inAllGroups(BiFunction<Integer, Long, Operation> ofShardAndEpoch) {
+    route()
+        .groups()
+        .forEach(part ->
+            apply(
+                part.groupId(),
+                new Command.Data(ofShardAndEpoch.apply(part.shards()[0], route().epoch()))));
+  }
+
+  List<String> pausedGroups() {
+    return groups.values().stream()
+        .filter(group -> group.machine().ownership().hasActivePause())
+        .map(Group::groupId)
+        .toList();
+  }
+
+  /** A key's current version; null if it is absent. */
+  @Nullable Version version(String key) {
+    byte[] bytes = key.getBytes(UTF_8);
+    int shard = route().shardOf(bytes);
+    try (StateView view = groups.get(route().groupOf(shard).groupId()).machine().view()) {
+      return view.get(StoreKeys.of(TENANT, shard, bytes), view.position().revision());
+    }
   }
 
   private TenantRoute route() {
@@ -251,7 +280,7 @@ final class RevertCluster implements AutoCloseable {
 
   JobRecord finish() throws InterruptedException {
     JobRecord job = finishPhase();
-    return job.getEndedAtMs() == 0 ? finishPhase() : job;
+    return job.getEndedAtMs() == 0 ? finish() : job;
   }
 
   @Override

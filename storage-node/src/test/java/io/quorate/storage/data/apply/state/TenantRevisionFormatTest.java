@@ -12,7 +12,7 @@ class TenantRevisionFormatTest {
 
   @Test
   void hasItsGoldenBytes() {
-    TenantRevision record = new TenantRevision(300, 5, 2, List.of(new byte[] {'k'}));
+    TenantRevision record = new TenantRevision(300, 5, 5, 2, List.of(new byte[] {'k'}));
 
     assertThat(HEX.formatHex(TenantRevision.storeKey(9)))
         .isEqualTo("00000000" + "0008" + "00000009");
@@ -29,7 +29,16 @@ class TenantRevisionFormatTest {
 
   @Test
   void aLaterFormatIsRejected() {
-    assertThatThrownBy(() -> TenantRevision.read(HEX.parseHex("020100000000")))
-        .hasMessageContaining("format 2");
+    assertThatThrownBy(() -> TenantRevision.read(HEX.parseHex("030100000000")))
+        .hasMessageContaining("format 3");
+  }
+
+  @Test
+  void aCompactionForClientsHasItsGoldenBytes() {
+    TenantRevision record = new TenantRevision(300, 5, 3, 0, null);
+
+    assertThat(HEX.formatHex(record.value()))
+        .isEqualTo("02" + "ac02" + "05" + "00" + "00" + "00" + "03");
+    assertThat(TenantRevision.read(record.value())).isEqualTo(record);
   }
 }

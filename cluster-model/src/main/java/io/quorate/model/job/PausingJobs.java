@@ -1,0 +1,34 @@
+package io.quorate.model.job;
+
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.model.catalog.CatalogKeys;
+import java.util.List;
+import java.util.Optional;
+
+/** The jobs during whose writes a tenant's clients wait. Pure. */
+public final class PausingJobs {
+  private PausingJobs() {}
+
+  /** The running job that may have paused a tenant. A tenant has at most one. */
+  public static Optional<JobRecord> of(List<JobRecord> running, int tenantId) {
+    return running.stream()
+        .filter(job ->
+            (RevertJob.reverts(job, tenantId) && job.getRevert().getPauses())
+                || (job.getOverwrite().getTenant().getTenantId() == tenantId
+                    && isPausing(job.getOverwrite())))
+        .findFirst();
+  }
+
+  /** Whether a restore in place has reached its pause. */
+  public static boolean isPausing(BackupWork work) {
+    return work.getPauses()
+        && !work.getPlanning()
+        && !work.getGroupsList().contains(CatalogKeys.GROUP);
+  }
+
+  /** The detail of the error of a request that a pause has outlasted. */
+  public static String describe(long jobId) {
+    return "the tenant is paused while job %s changes its keys in one step; retry".formatted(jobId);
+  }
+}
