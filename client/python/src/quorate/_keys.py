@@ -89,7 +89,7 @@ class Keys:
             return False
 
     async def delete_prefix(self, prefix: Data, *, idempotency_key: str | None = None) -> int:
-        """Deletes the keys with a prefix, not atomically, and returns the last attempt's count."""
+        """Deletes all keys with a prefix or none, and returns their number."""
         if not prefix:
             raise ValueError("the prefix is empty, which would delete all keys")
         query = {"prefix": prefix, "confirm": prefix}

@@ -5,7 +5,7 @@ import { ifMatch } from '../api/api.js';
 import { options } from '../api/commands.js';
 import { priorityField } from '../components/actions.js';
 import { timeHint } from '../components/format.js';
-import { SELECTION_FIELDS, selectionOptions, selectors } from '../components/selection.js';
+import { PAUSE_FIELDS, SELECTION_FIELDS, selectionOptions, selectors } from '../components/selection.js';
 import { PRESETS, cronWords } from './cron.js';
 import { restorePlan } from './restore-plan.js';
 import { groupOf, inSentence, isTenant, scopeField } from './scope.js';
@@ -58,9 +58,6 @@ export function backUpAction(owned, scopes) {
     cli: ({ tenant = only, ...members }) => `backup create ${backupOption(tenant)}${options(members)}`,
   };
 }
-
-/** @type {import('../components/change.js').Field} */
-const ONLINE = { label: 'Online: don’t pause etcd’s clients', member: 'online', kind: 'check' };
 
 const RETENTION = 'Scheduled backups that are no longer kept are deleted.';
 
@@ -277,10 +274,11 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
     body: { target: only },
     preview: {
       path: `${path}:plan-restore`,
-      body: ({ priority: _, online: _online, target = only, ...members }) => (target ? { ...members, target } : null),
+      body: ({ priority: _, online: _online, controllers_stopped: _stopped, target = only, ...members }) =>
+        target ? { ...members, target } : null,
       show: restorePlan,
     },
-    effect: `The keys return to their state in ${backup}, while reads and writes continue.${saved.group ? '' : ' A tenant of etcd’s API is paused instead, and restored in one step.'} They are backed up first, so you can undo this.`,
+    effect: `The keys return to their state in ${backup}, ${saved.group ? 'while reads and writes continue' : 'in one step while the tenant is paused'}. They are backed up first, so you can undo this.`,
     word: ({ target = only }) => target || 'the tenant',
     fields: [
       ...(only ? [] : [scopeField('Tenant', 'target', tenantsOf(saved))]),
@@ -288,7 +286,7 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
         PREFIX,
         ...laterTime(isArchived),
         ...SELECTION_FIELDS,
-        ...(saved.group ? [] : [ONLINE]),
+        ...(saved.group ? [] : PAUSE_FIELDS),
         priorityField(owned),
       ]),
     ],

@@ -12,7 +12,7 @@ const EFFECTS = [
   ['undelete', 'undeleted', 'To bring back'],
   ['overwrite', 'overwritten', 'To change'],
   ['delete', 'deleted', 'To delete'],
-  ['skip', 'skipped', 'To skip, because of a lease'],
+  ['skip', 'skipped', 'To skip, because the backup lacks their lease'],
 ];
 
 /** @param {Api['RestorePlan']} plan */

@@ -290,7 +290,7 @@ export function cancelAction(job) {
     path: `/admin/v1/jobs/${job}:cancel`,
     body: {},
     effect:
-      'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, unless it has paused their tenant. Shards that have moved stay too.',
+      'Groups get their former members again, and the new tenant of a restore is deleted. A restore in place or a revert is rolled back, unless it is online or of a group. Shards that have moved stay too.',
     cli: `job cancel ${job}`,
   };
 }

@@ -12,6 +12,12 @@ import { count, plural } from './format.js';
 export const MAX_MATCHED = 100;
 
 /** @type {import('./change.js').Field[]} */
+export const PAUSE_FIELDS = [
+  { label: 'Online: change the keys one by one, without a pause', member: 'online', kind: 'check' },
+  { label: 'Kubernetes’ controller managers are stopped', member: 'controllers_stopped', kind: 'check' },
+];
+
+/** @type {import('./change.js').Field[]} */
 export const SELECTION_FIELDS = [
   { label: 'Several prefixes, one a line', member: 'prefixes', kind: 'rows' },
   {

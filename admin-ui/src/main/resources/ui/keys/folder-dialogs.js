@@ -22,7 +22,6 @@ import { planWrites, readFile, readFolder, writeRecords } from './records.js';
  */
 
 const COUNT_MS = 5_000;
-const SAMPLED_KEYS = 1_000;
 
 /** @param {number} leased */
 const skipped = (leased) => (leased > 0 ? html`<li>Skipped, because of a lease: ${count(leased)}</li>` : nothing);
@@ -46,7 +45,7 @@ class DeleteFolder extends FolderDialog {
     this.session;
     /** The length of the history window in words; empty until it is read. */
     this.reach = '';
-    /** @type {{keys: number, isPartial: boolean, expiring: number, names: Uint8Array[]} | null} */
+    /** @type {{keys: number, isPartial: boolean, names: Uint8Array[]} | null} */
     this.plan = null;
     this.typed = '';
     /** Whether a deletion was sent. The position of a second one would not undo the first. */
@@ -58,9 +57,7 @@ class DeleteFolder extends FolderDialog {
     this.attempt(async () => {
       const range = `prefix=${escaped(this.folder)}&keys_only=true`;
       const first = await scanPage(this.exchange, `${range}&delimiter=/&limit=${NAMED_KEYS + 1}`);
-      const sample = await scanPage(this.exchange, `${range}&limit=${SAMPLED_KEYS}`);
-      const expiring = sample.items.filter((row) => row.lease || row.expires_in_ms !== undefined).length;
-      const plan = { keys: 0, isPartial: false, expiring, names: entriesOf(first).map(({ key }) => key) };
+      const plan = { keys: 0, isPartial: false, names: entriesOf(first).map(({ key }) => key) };
       const endMs = performance.now() + COUNT_MS;
       for await (const page of scanPages(this.exchange, `${range}&count=true`)) {
         plan.keys += page.count ?? 0;
@@ -106,15 +103,8 @@ class DeleteFolder extends FolderDialog {
     const { plan } = this;
     if (!plan) return 'Counting the keys…';
     if (plan.keys === 0) return 'This folder is empty.';
-    const expiring = `${plan.keys > SAMPLED_KEYS ? 'at least ' : ''}${count(plan.expiring)}`;
     return html`This deletes ${keys}: ${firstNames(plan.names)}
-      <ul>
-        <li>
-          You can undo this within the history window${this.reach && ` (${this.reach})`}. Keys with a TTL or a lease
-          don't come back.
-        </li>
-        ${plan.expiring > 0 ? html`<li class="warn">Keys with a TTL or a lease: ${expiring}</li>` : nothing}
-      </ul>`;
+      <p>You can undo this within the history window${this.reach && ` (${this.reach})`}.</p>`;
   }
 
   render() {

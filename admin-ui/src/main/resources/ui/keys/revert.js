@@ -5,14 +5,21 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { isPassing, request } from '../api/api.js';
 import { bytesOf, encodedText, label, prefixOption } from '../api/bytes.js';
-import { curl } from '../api/commands.js';
+import { curl, options } from '../api/commands.js';
 import { membersOf } from '../components/actions.js';
 import { Dialog } from '../components/dialog.js';
 import { fieldInput } from '../components/fields.js';
 import { count, dateTime, plural, timeHint, zonedTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { NAMED_KEYS, asCommands, firstNames } from '../components/parts.js';
-import { SELECTION_FIELDS, addMatches, matchList, selectionOptions, selectors } from '../components/selection.js';
+import {
+  PAUSE_FIELDS,
+  SELECTION_FIELDS,
+  addMatches,
+  matchList,
+  selectionOptions,
+  selectors,
+} from '../components/selection.js';
 
 /**
  * @typedef {Api['Key']} Text
@@ -28,7 +35,7 @@ const EFFECTS = [
   ['undelete', 'To bring back'],
   ['overwrite', 'To give the earlier value'],
   ['delete', 'To delete, because created later'],
-  ['skip', 'To skip, because of a TTL, a lease or a purge'],
+  ['skip', 'To skip, because the earlier version is lost'],
   ['undecided', 'Undecided, because the earlier state was not kept'],
 ];
 
@@ -39,7 +46,7 @@ class RevertDialog extends Dialog {
     plan: { state: true },
     revert: { state: true },
     skips: { state: true },
-    online: { state: true },
+    choices: { state: true },
   };
 
   constructor() {
@@ -63,8 +70,8 @@ class RevertDialog extends Dialog {
     this.undoesRevert = '';
     /** Whether the user has agreed to skip the undecided keys of the preview. */
     this.skips = false;
-    /** Whether the user has ruled out the pause of a tenant of etcd's API. */
-    this.online = false;
+    /** The request's members about the tenant's pause. @type {Record<string, true | undefined>} */
+    this.choices = {};
     this.addEventListener('input', () => (this.plan = null));
     this.addEventListener(
       'closed',
@@ -166,7 +173,7 @@ class RevertDialog extends Dialog {
     const body = plan && {
       ...this.body(plan.position, plan.onlyDeleted),
       ...(this.skips && { skip_undecided: true }),
-      ...(this.online && { online: true }),
+      ...this.choices,
     };
     const isUndecided = !!plan && (plan.effects.has('undecided') || !!plan.warning);
     const writes = [...(plan?.effects ?? [])].reduce(
@@ -201,12 +208,13 @@ class RevertDialog extends Dialog {
         <div role="status">
           ${revert ? outcome(revert, (position) => this.undo(position)) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}
         </div>
-        ${isUndecided && !revert ? this.skipChoice() : nothing} ${writes > 1 && !revert ? this.onlineChoice() : nothing}
+        ${isUndecided && !revert ? this.skipChoice() : nothing}
+        ${writes > 0 && !revert ? PAUSE_FIELDS.map((field) => this.pauseChoice(field)) : nothing}
         ${
           plan && body && !revert
             ? asCommands({
                 curl: curl('POST', PATH, body),
-                cli: `quorate kv revert${this.hasSelection() ? selectionOptions(this.selection) : ` ${prefixOption(this.folder)}`} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}${this.online ? ' --online' : ''}`,
+                cli: `quorate kv revert${this.hasSelection() ? selectionOptions(this.selection) : ` ${prefixOption(this.folder)}`} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}${options(this.choices)}`,
               })
             : nothing
         }`,
@@ -232,14 +240,15 @@ class RevertDialog extends Dialog {
     );
   }
 
-  onlineChoice() {
+  /** @param {import('../components/change.js').Field} field */
+  pauseChoice({ label: words, member }) {
     const choose = (/** @type {Event} */ event) => {
       // Any other input discards the preview.
       event.stopPropagation();
-      this.online = !this.online;
+      this.choices = { ...this.choices, [member]: this.choices[member] ? undefined : true };
     };
     return html`<label class="check"
-      ><input type="checkbox" .checked=${this.online} @input=${choose} /> Online: don’t pause etcd’s clients</label
+      ><input type="checkbox" .checked=${!!this.choices[member]} @input=${choose} /> ${words}</label
     >`;
   }
 

@@ -233,14 +233,14 @@ class VersionCommandsTest {
     String command = "revert --prefix p --before 1m --yes --limit 1";
     Cli.Result withoutPreview = kv(command);
     assertThat(withoutPreview.err()).contains("can't be listed");
-    assertThat(withoutPreview.code()).isZero();
+    assertThat(withoutPreview.code()).isEqualTo(ExitCode.CONFLICT);
 
     gateway.staff(
         "POST /admin/v1/reverts:preview",
         json(
             "{'position':'g1:4','items':[{'key':'p0','effect':'overwrite'},{'key':'p1','effect':'skip'},{'key':'p2','effect':'skip'}]}"));
     assertThat(kv(command).err())
-        .contains("left alone: p1", "purged", "2 not listed")
+        .contains("left alone: p1", "purged", "2 more")
         .doesNotContain("p0", "p2");
   }
 }

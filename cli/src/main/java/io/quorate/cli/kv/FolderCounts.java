@@ -3,7 +3,6 @@ package io.quorate.cli.kv;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.KeyValue;
 import io.quorate.model.scan.Folders;
-import io.quorate.proto.op.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -17,9 +16,8 @@ import java.util.TreeSet;
  * prefix; a key without one stands for itself.
  *
  * @param largest the folders with the most keys, in key order
- * @param temporary the keys with a TTL or a lease, which a revert does not bring back
  */
-record FolderCounts(long keys, List<FolderCount> largest, long temporary) {
+record FolderCounts(long keys, List<FolderCount> largest) {
   private static final int MAX_FOLDERS = 20;
 
   record FolderCount(byte[] folder, long keys) {}
@@ -33,11 +31,11 @@ record FolderCounts(long keys, List<FolderCount> largest, long temporary) {
     FolderCount last = new FolderCount(new byte[0], 0);
     Folders folders = new Folders(prefixLength, new byte[] {'/'});
     long keys = 0;
-    long temporary = 0;
+
     while (rows.hasNext()) {
       KeyValue row = rows.next();
       keys++;
-      temporary += row.end().equals(Entry.End.NEVER) ? 0 : 1;
+
       byte[] folder = Objects.requireNonNullElse(folders.of(row.key()), row.key());
       boolean isSame = Arrays.equals(folder, last.folder());
       if (isSame) {
@@ -49,7 +47,7 @@ record FolderCounts(long keys, List<FolderCount> largest, long temporary) {
         largest.pollLast();
       }
     }
-    return new FolderCounts(keys, largest.stream().sorted(byName).toList(), temporary);
+    return new FolderCounts(keys, largest.stream().sorted(byName).toList());
   }
 
   /** One line for each folder, and for what they leave out. */
@@ -62,9 +60,7 @@ record FolderCounts(long keys, List<FolderCount> largest, long temporary) {
     if (others > 0) {
       lines.add(form.formatted(others, "other keys"));
     }
-    if (temporary > 0) {
-      lines.add("Keys with a TTL or a lease, which a revert does not bring back: " + temporary);
-    }
+
     return lines;
   }
 }

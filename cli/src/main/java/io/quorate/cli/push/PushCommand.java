@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
       "and keeps its spelling.",
       "",
       "It shows the differences, asks, writes only what differs, and prints its undo command.",
-      "Up to 128 changes and about 4 MiB are one transaction; a larger push is not atomic.",
+      "Up to 128 changes and about 4 MiB are one transaction; a larger push needs --online.",
       "Exit code 6: another client has changed the keys since the preview."
     },
     footer = {
@@ -76,6 +76,11 @@ public final class PushCommand extends ResultCommand {
       names = "--exit-code",
       description = "Do a dry run, and exit with 9 if the keys differ from the files.")
   boolean reportsDrift;
+
+  @Option(
+      names = "--online",
+      description = "Allow several transactions, between which readers see a part of the push.")
+  boolean isOnline;
 
   @Mixin PushSource source = new PushSource();
   @Mixin DiffOption diff = new DiffOption();
@@ -138,6 +143,11 @@ public final class PushCommand extends ResultCommand {
                 + connection.arguments());
       }
       return reportsDrift && !rows.isEmpty() ? ExitCode.DIFFERENT : ExitCode.OK;
+    }
+    if (!isAtomic && !isOnline) {
+      throw CliException.conflict(
+          "this push needs %s, so readers could see a part of it; nothing was changed. Push fewer changes at once, or accept that with --online"
+              .formatted(Units.count(transactions.size(), "transaction")));
     }
     shell.err().print(preview);
     warn(plan, isAtomic);
@@ -218,7 +228,7 @@ public final class PushCommand extends ResultCommand {
     }
     if (!isAtomic) {
       shell.say(
-          "warning: this push is not atomic, because it exceeds one transaction; readers can see a part of it");
+          "warning: this push is not atomic, because it exceeds one transaction; it needs --online, and readers can see a part of it");
     }
     if (deletesTooMany(plan)) {
       shell.say(

@@ -150,10 +150,13 @@ class PushCommandTest {
     for (int i = 0; i < 130; i++) {
       Files.writeString(files.resolve("f" + i), "1");
     }
+    Cli.Result refused = push("--yes");
+    assertThat(refused.code()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(refused.err()).contains("nothing was changed", "--online");
     before(TXN, () -> gateway.store().put("c/f99", "1"));
     String time = "2030-01-02T03:04:05.678Z";
     gateway.firstChangeAt(time);
-    assertThat(push("--yes").err())
+    assertThat(push("--yes", "--online").err())
         .contains(
             "not atomic", "stopped after 128 of 131 changes", "To undo this", "--before " + time);
     Cli.Result rest = push("--yes");

@@ -68,7 +68,10 @@ public enum FormatLevel {
   /** Shared client CAs, and many roles in one tenant. */
   FLEET(16),
 
-  /** Records of deleted users, and reports of the servers' leases on the catalog. */
+  /**
+   * Records of deleted users, reports of the servers' leases on the catalog, pauses of any tenant,
+   * large deletions as jobs, leases in backups, and compactions for clients only.
+   */
   SAFE_DEFAULTS(17);
 
   /** The highest level that this version understands. */

@@ -1,6 +1,6 @@
 package io.quorate.gateway.scan;
 
-import io.quorate.gateway.batch.LoopTimer;
+import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
@@ -46,7 +46,7 @@ public final class GrpcScan {
             range,
             request.getStale(),
             null,
-            readPoint(request, plane.dispatcher().timer()),
+            readPoint(request, plane.dispatcher(), tenantId, range),
             listing);
     this.left = ScanMessages.limit(request);
     this.endNanos = timeoutMs <= 0 ? Long.MAX_VALUE : plane.nanoTime() + timeoutMs * 1_000_000;
@@ -59,14 +59,18 @@ public final class GrpcScan {
         (call, request) -> new GrpcScan(call, request).next());
   }
 
-  private static @Nullable ReadPoint readPoint(ScanRequest request, LoopTimer timer) {
+  private static @Nullable ReadPoint readPoint(
+      ScanRequest request, Dispatcher dispatcher, int tenantId, ScanRange range) {
     if (request.getBefore().isEmpty()) {
-      return ScanMessages.isSnapshot(request) ? new ReadPoint.Snapshot(true) : null;
+      if (ScanMessages.isSnapshot(request)) {
+        return new ReadPoint.Snapshot(true);
+      }
+      return request.getStale() ? null : ReadPoint.byDefault(dispatcher, tenantId, range);
     }
     if (request.getStale() || request.getSnapshot()) {
       throw QuorateException.invalidField("before", "can't be combined with stale or snapshot");
     }
-    return ReadPoint.before(request.getBefore(), timer);
+    return ReadPoint.before(request.getBefore(), dispatcher.timer());
   }
 
   private void next() {

@@ -3,7 +3,9 @@ package io.quorate.gateway.scan;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.routing.RoutingTable;
 import io.quorate.model.routing.ShardLayout;
+import io.quorate.model.scan.ScanRange;
 import io.quorate.model.watch.Positions;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -89,6 +91,17 @@ sealed interface ReadPoint {
       return Future.succeededFuture(
           new Chosen(groupId -> Objects.requireNonNull(revisions.get(groupId)), null));
     }
+  }
+
+  /**
+   * A snapshot where the groups' latest revisions could be a state that never existed; else null.
+   */
+  static @Nullable ReadPoint byDefault(Dispatcher dispatcher, int tenantId, ScanRange range) {
+    RoutingTable table = dispatcher.routing().table();
+    return table.hasSafeDefaults()
+            && table.tenant(tenantId).layout(range.start(), range.end()).groups().size() > 1
+        ? new Snapshot(false)
+        : null;
   }
 
   Future<Chosen> choose(

@@ -11,7 +11,6 @@ import io.quorate.gateway.http.MediaTypes;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.model.access.Authorizer;
 import io.quorate.model.access.Principal;
-import io.quorate.model.routing.RoutingTable;
 import io.quorate.model.scan.ScanRange;
 import io.quorate.model.watch.Positions;
 import io.quorate.proto.auth.Permission;
@@ -123,11 +122,8 @@ public final class ScanRoute {
             hasDetails,
             (int) query.number("limit", 1, Limits.MAX_SCAN_ROWS, DEFAULT_LIMIT),
             token == null ? null : PageToken.decode(token, caller.tenantId(), fingerprint),
-            query.text("consistency") == null
-                    && point == null
-                    && token == null
-                    && spansGroups(caller, range)
-                ? new ReadPoint.Snapshot(false)
+            query.text("consistency") == null && point == null && token == null
+                ? ReadPoint.byDefault(plane.dispatcher(), caller.tenantId(), range)
                 : point,
             plane.deadline());
     if (MediaTypes.accepts(exchange.request(), MediaTypes.NDJSON)) {
@@ -299,13 +295,6 @@ public final class ScanRoute {
       exchange.response().putHeader(POSITION, Positions.of(scanner.revisions()).text());
       scanner.asOf().ifPresent(asOf -> exchange.response().putHeader(AS_OF, asOf.toString()));
     }
-  }
-
-  /** Only then can a linearizable scan show a state that never existed. */
-  private boolean spansGroups(Principal caller, ScanRange range) {
-    RoutingTable table = plane.dispatcher().routing().table();
-    return table.hasSafeDefaults()
-        && table.tenant(caller.tenantId()).layout(range.start(), range.end()).groups().size() > 1;
   }
 
   private @Nullable ReadPoint readPoint(RawQuery query) {

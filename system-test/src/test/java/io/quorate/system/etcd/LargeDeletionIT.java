@@ -141,7 +141,9 @@ class LargeDeletionIT {
       }
       assertThat(events.subList(0, MANY))
           .isEqualTo(IntStream.range(0, MANY).mapToObj(LargeDeletionIT::key).toList());
-      assertThat(response.getHeader().getRevision()).isEqualTo(lastRevision);
+      assertThat(response.getHeader().getRevision())
+          .as("the end of the pause")
+          .isEqualTo(lastRevision + 1);
       assertThat(count(client)).isZero();
       assertThat(client.range(RangeRequest.newBuilder().setKey(bytes("p0"))).getCount()).isOne();
       LeaseTimeToLiveResponse lease =
@@ -241,13 +243,13 @@ class LargeDeletionIT {
   }
 
   @Test
-  void aDeletionEndsAfterAnOutageWithoutItsClient() throws Exception {
+  void aDeletionEndsAfterAnOutageOfAllNodes() throws Exception {
     try (EtcdClient client = tenant("outage")) {
       fill(client, LARGE_VALUES, MIB, 0);
       List<ServerProcess> nodes =
           etcd.cluster().nodeIds().stream().map(etcd.cluster()::node).toList();
-      try (EtcdClient impatient = client.another().signIn("outage/ann", EtcdCluster.PASSWORD)) {
-        var _ = beginDeletion(impatient);
+      try {
+        var _ = beginDeletion(client);
         nodes.forEach(ServerProcess::killAtOnce);
       } finally {
         for (ServerProcess node : nodes) {

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One {@code Kv/Scan}: feeds a {@link MergedScan} with pages of local groups, and streams its rows
- * with backpressure. Each group's pages are read at the revision of its first one, so the stream is
- * a consistent snapshot per group; a snapshot scan reads at the revisions of a cut. Memory is
- * bounded by a page per group and the stream's write queue.
+ * with backpressure. Each group's pages are read at one revision. Those of several groups are a
+ * cut, unless the scan is stale. Memory is bounded by a page per group and the stream's write
+ * queue.
  *
  * <p>All fields belong to the call's event loop.
  */
@@ -74,7 +74,8 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   private void startRun(ScanRequest request, int starts) {
     Run started = new Run(request, starts);
     run = started;
-    if (ScanMessages.isSnapshot(request)) {
+    if (ScanMessages.isSnapshot(request)
+        || (!request.getStale() && started.merge.groups().size() > 1)) {
       started.takeCut();
     } else {
       started.proceed();

@@ -93,7 +93,7 @@ final class LargeChangesIT {
   @BeforeEach
   void createTenant() throws Exception {
     tenant = "large-" + UUID.randomUUID().toString().substring(0, 8);
-    ObjectNode body = Json.object().put("name", tenant).put("shards", 4).put("max_groups", 3);
+    ObjectNode body = Json.object().put("name", tenant).put("shards", 4);
     body.putObject("owner").put("username", "admin").put("password", cluster.password());
     cluster.admin().send("POST", "/admin/v1/tenants", body.toString()).expect(201);
     owner = Await.value("the owner signs in", Await.PATIENCE, () -> cluster.client(tenant));

@@ -34,7 +34,8 @@ final class PushIT {
   }
 
   private String push(String prefix) throws IOException {
-    return cli.runInProcess("kv", "push", files.toString(), "--prefix", prefix, "--prune", "--yes")
+    return cli.runInProcess(
+            "kv", "push", files.toString(), "--prefix", prefix, "--prune", "--yes", "--online")
         .orFail()
         .err();
   }

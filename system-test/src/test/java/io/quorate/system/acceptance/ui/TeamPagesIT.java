@@ -325,7 +325,5 @@ final class TeamPagesIT {
 
     assertThat(copied).isEqualTo(1);
     assertThat(kv.scan("held/")).isEqualTo(Map.of("held/a", "new", "held/b", "old"));
-    screen.open("/ui/keys?prefix=held/").button("Delete folder…").click();
-    screen.waitForText("Keys with a TTL or a lease: 1");
   }
 }
