@@ -11,6 +11,7 @@ import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,30 +21,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Under a running controller manager, a deleted namespace returns with every UID by the commands of
  * docs/operating/NAMESPACE.md. It needs Kubernetes' programs on the PATH. {@code
- * -Dnamespace.objects=N} sets the size of the namespace.
+ * -Dnamespace.objects=N} sets the size of the namespace, {@code -Dnamespace.rounds=N} the number of
+ * deletions, and {@code -Dnamespace.delay=PT8M} how late the first one is reverted.
  */
 @LongTest
 final class NamespaceRestoreIT {
   private static final int OBJECTS = Integer.getInteger("namespace.objects", 1_000);
+  private static final int ROUNDS = Integer.getInteger("namespace.rounds", 4);
+  private static final Duration DELAY =
+      Duration.parse(System.getProperty("namespace.delay", "PT0S"));
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final String KINDS = "statefulsets,pods,persistentvolumeclaims,secrets,services";
+  private static final String KINDS =
+      "configmaps,statefulsets,pods,persistentvolumeclaims,secrets,services";
   private static final String PATTERNS =
       " --pattern /registry/namespaces/shop --pattern /registry/*/shop/ --pattern /registry/*/*/shop/";
 
-  /** Its pods and claims have an owner whose key comes after theirs, and after the secrets'. */
+  /** It owns its pods and claims, and a config map owns it, as an operator's object would. */
   private static final String STATEFUL_SET =
       """
-      {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "db"},
+      {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "db",
+        "ownerReferences": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "database", "uid": "%s"}]},
        "spec": {"replicas": %s, "podManagementPolicy": "Parallel",
         "persistentVolumeClaimRetentionPolicy": {"whenDeleted": "Delete"},
         "selector": {"matchLabels": {"app": "db"}},
@@ -54,10 +62,9 @@ final class NamespaceRestoreIT {
 
   @AutoClose private static EtcdCluster etcd;
   @AutoClose private static ApiServer server;
-  private static Process controllers;
+  private static Thread supervisor;
   private static Path directory;
   private static Set<String> saved;
-  private static int rounds;
 
   @BeforeAll
   static void fillANamespace() throws Exception {
@@ -68,26 +75,27 @@ final class NamespaceRestoreIT {
     server = new ApiServer(etcd, "k8s", List.of(etcd.url()));
     server.awaitReady();
     directory = etcd.cluster().data().resolve("kube-k8s");
-    controllers =
+    ProcessBuilder controllers =
         new ProcessBuilder(
                 "kube-controller-manager",
                 "--kubeconfig=" + server.writeKubeconfig(directory.resolve("kubeconfig")),
                 "--secure-port=0",
-                "--leader-elect=false",
                 "--kube-api-qps=200",
                 "--controllers=garbagecollector,namespace,statefulset,serviceaccount,pvc-protection")
             .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("controllers.txt").toFile())
-            .start();
+            .redirectOutput(
+                ProcessBuilder.Redirect.appendTo(directory.resolve("controllers.txt").toFile()));
+    supervisor = Thread.ofPlatform().start(() -> supervise(controllers));
+    var _ = kubectl("create namespace shop");
+    String uid = kubectl("-n shop create configmap database -o jsonpath={.metadata.uid}");
     int replicas = OBJECTS / 20;
-    List<String> items = new ArrayList<>(List.of(STATEFUL_SET.formatted(replicas)));
-    for (int i = 0; i < OBJECTS - 2 * replicas - 2; i++) {
+    List<String> items = new ArrayList<>(List.of(STATEFUL_SET.formatted(uid, replicas)));
+    for (int i = 0; i < OBJECTS - 2 * replicas - 3; i++) {
       items.add(
           "{\"apiVersion\": \"v1\", \"kind\": \"Secret\", \"metadata\": {\"name\": \"s%s\"}, \"stringData\": {\"a\": \"%s\"}}"
               .formatted(i, "x".repeat(10_000)));
     }
     Path list = Files.writeString(directory.resolve("shop.json"), String.join("\n", items));
-    var _ = kubectl("create namespace shop");
     var _ = kubectl("create namespace shop-2");
     var _ = kubectl("-n shop create service clusterip db --tcp=80");
     var _ = kubectl("-n shop create --validate=false -f " + list);
@@ -99,23 +107,50 @@ final class NamespaceRestoreIT {
             all -> all.size() == OBJECTS);
   }
 
-  @AfterAll
-  static void stopControllers() {
-    if (controllers != null) {
-      controllers.destroyForcibly().onExit().join();
+  /** Restarts a program whenever it exits, until the thread is interrupted. */
+  private static void supervise(ProcessBuilder program) {
+    try {
+      while (true) {
+        Process process = program.start();
+        try {
+          process.waitFor();
+        } finally {
+          process.destroyForcibly().onExit().join();
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
     }
   }
 
+  @AfterAll
+  static void stopControllers() throws InterruptedException {
+    if (supervisor != null) {
+      supervisor.interrupt();
+      supervisor.join();
+    }
+  }
+
+  static IntStream rounds() {
+    return IntStream.range(0, ROUNDS);
+  }
+
   @ParameterizedTest
-  @CsvSource({"restore, false", "restore, true", "revert, false", "revert, true"})
-  void aDeletedNamespaceReturnsWithEveryUid(String way, boolean killsLeader) throws Exception {
+  @MethodSource("rounds")
+  void aDeletedNamespaceReturnsWithEveryUid(int round) throws Exception {
+    boolean isRevert = round % 2 == 0;
+    boolean killsLeader = round % 4 >= 2;
     String backup = Json.parse(owner("backup create --json --tenant k8s")).required("id").asText();
     Instant before = Instant.now();
+    // The collector must see the topmost owner go before its dependents.
+    var _ = kubectl("-n shop delete configmap database");
     var _ = kubectl("delete namespace shop --timeout=5m");
-    String later = "later-" + rounds++;
+    Thread.sleep(round == 0 ? DELAY : Duration.ZERO);
+    String later = "later-" + round;
     var _ = kubectl("-n shop-2 create configmap " + later);
 
-    boolean isRevert = way.equals("revert");
     String command =
         isRevert ? "kv revert --before " + before : "restore in-place " + backup + " k8s";
     if (killsLeader) {

@@ -168,10 +168,10 @@ final class RevertIT {
         start = page.nextStart();
       } while (start != null);
       assertThat(paged)
-          .containsExactly("overwrite 1", "undelete 2", "skip 4", "delete 5", "skip 6");
+          .containsExactly("overwrite 1", "undelete 2", "undelete 4", "delete 5", "delete 6");
 
       String revert = "kv revert --prefix " + prefix + " --before " + before;
-      String counts = "2 restored, 1 deleted that were created since, 2 left alone";
+      String counts = "3 restored, 2 deleted that were created since";
       assertThat(cli(revert + " --dry-run").orFail().out())
           .contains("undelete   " + prefix + 2, counts);
       assertThat(cli(revert).exitCode()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
@@ -181,7 +181,8 @@ final class RevertIT {
       assertThat(http.scan(prefix))
           .hasSize(5)
           .containsEntry(prefix + 1, "v1")
-          .containsKeys(prefix + 2, prefix + 6);
+          .containsKeys(prefix + 2, prefix + 4);
+      assertThat(client.kv().get(prefix + 4).orElseThrow().end().hasTtl()).isTrue();
       assertThat(http.send("DELETE", "/v1/leases/" + lease, NONE).status()).isLessThan(300);
     }
   }

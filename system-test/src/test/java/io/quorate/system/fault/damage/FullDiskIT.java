@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,6 +140,34 @@ final class FullDiskIT {
               .content()
               .doesNotContain("stops serving");
         }
+      }
+      cluster.stop();
+      unmountAll();
+      cluster.discard();
+    }
+  }
+
+  /** Reproduce a failure with {@code -Dfull.seed}; {@code -Dfull.minutes} sets the duration. */
+  @Test
+  void fullDisksOutlastDeletionsExpiriesRevertsAndKills() throws Exception {
+    try (DevCluster cluster =
+        DevCluster.start(
+            "full-disk-mix",
+            new DevCluster.Options(1, Map.of()).forBusyMachine(),
+            this::mountAll)) {
+      for (Path mount : mounts) {
+        run("mount", "-o", "remount,size=600m", mount.toString());
+      }
+      try (FullDiskMix mix = new FullDiskMix(cluster, Long.getLong("full.seed", 1));
+          KvApi kv = new KvApi(cluster)) {
+        mix.fill();
+        mix.run(Duration.ofMinutes(Integer.getInteger("full.minutes", 10)));
+        mix.fill();
+        mix.deleteHalf();
+        Await.until("writes are taken again", PATIENCE, () -> writable(kv));
+      }
+      for (String node : cluster.nodeIds()) {
+        assertThat(cluster.node(node).log()).content().doesNotContain("stops serving");
       }
       cluster.stop();
       unmountAll();

@@ -66,7 +66,7 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
             + (writes ? 1 : 0);
     if (writes) {
       applier.write(run, part, applier.wallMs());
-      applier.table().committed(tenantId, new LastCommit(number, writers, number));
+      applier.table().committed(part, new LastCommit(number, writers, number));
     }
     TxnRecord record =
         withResults(TxnRecord.newBuilder().setSucceeded(committed.succeeded()), part, committed)

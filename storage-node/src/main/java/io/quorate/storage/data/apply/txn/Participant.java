@@ -201,7 +201,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
       applier.write(run, part, commit.getTimeMs() == 0 ? applier.wallMs() : commit.getTimeMs());
       applier
           .table()
-          .committed(tenantId, new LastCommit(commit.getNumber(), commit.getWriters(), revision));
+          .committed(part, new LastCommit(commit.getNumber(), commit.getWriters(), revision));
     }
     return outcome;
   }

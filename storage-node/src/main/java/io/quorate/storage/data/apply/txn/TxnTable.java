@@ -9,6 +9,7 @@ import io.quorate.internal.v1.TxnRecord;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.op.TxnStep;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.LastCommit;
 import io.quorate.storage.data.apply.state.OpenTransactions;
@@ -190,10 +191,17 @@ final class TxnTable {
     return LastCommit.of(writer.present(LastCommit.storeKey(tenantId))).number();
   }
 
-  /** Notes a transaction that has changed keys here, if it changes some in another group too. */
-  void committed(int tenantId, LastCommit commit) {
+  /**
+   * Notes a transaction that has changed keys here, if it changes some in another group too. A
+   * deletion by prefix is always noted, because its undo position is found by its number.
+   */
+  void committed(GroupPart part, LastCommit commit) {
+    int tenantId = part.operation().tenantId();
+    boolean isByPrefix =
+        part.plain().txn().success().stream()
+            .anyMatch(step -> step instanceof TxnStep.DeleteRange range && range.isLarge());
     // Only a recovery can bring a number that is not the highest.
-    if (commit.writers() > 1 && commit.number() > lastCommit(tenantId)) {
+    if ((commit.writers() > 1 || isByPrefix) && commit.number() > lastCommit(tenantId)) {
       writer.putWatched(LastCommit.storeKey(tenantId), commit.value(), commit.revision());
     }
   }
