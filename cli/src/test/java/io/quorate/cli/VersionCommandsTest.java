@@ -240,7 +240,7 @@ class VersionCommandsTest {
         json(
             "{'position':'g1:4','items':[{'key':'p0','effect':'overwrite'},{'key':'p1','effect':'skip'},{'key':'p2','effect':'skip'}]}"));
     assertThat(kv(command).err())
-        .contains("left alone: p1", "purged", "2 more")
-        .doesNotContain("p0", "p2");
+        .contains("left alone: p1", "purged", "left alone: p0", "1 more")
+        .doesNotContain("p2");
   }
 }

@@ -28,6 +28,7 @@ import io.quorate.model.access.Principal;
 import io.quorate.model.backup.RestoreTally;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.FormatLevel;
+import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
@@ -69,6 +70,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -558,8 +560,21 @@ class ClusterBackupTest extends BackupCalls {
     SortedMap<String, String> before = contents("default");
     String backupId = ended(create("system")).getBackup().getBackupId();
     // As if that one had been made during the backup.
-    rewriteManifest(
-        backupId, manifest -> manifest.replaceFirst("\\{\"name\":\"newest\",[^}]*},?", ""));
+    BackupStore store = new BackupStore(cluster.config("n1").backup());
+    BackupInfo saved = store.read(backupId);
+    Map<String, String> sums = store.sums(backupId);
+    Files.delete(cluster.backups().resolve(backupId).resolve("manifest.json"));
+    store.complete(
+        ApiJson.MAPPER.readValue(
+            ApiJson.MAPPER
+                .writeValueAsString(saved)
+                .replaceFirst("\\{\"name\":\"newest\",[^}]*},?", ""),
+            BackupInfo.class),
+        saved.parts().stream()
+            .collect(
+                Collectors.toMap(
+                    BackupInfo.Part::file,
+                    part -> HexFormat.of().parseHex(sums.get(part.file())))));
     assertThat(list(backupId).get(0).tenants())
         .extracting(BackupInfo.Tenant::name)
         .contains("default", "other");
