@@ -193,7 +193,7 @@ class Keys:
     ) -> AsyncScan:
         """Lists the keys with a prefix, or those from `start` (inclusive) to `end` (exclusive).
 
-        With `snapshot`, all groups of the tenant are read at the same instant.
+        Several groups are read at the same instant; `snapshot` requests that explicitly.
         """
         query: Query = {
             "prefix": prefix or None,

@@ -208,22 +208,29 @@ public final class AsyncKv {
         () -> NodeOperations.commit(transaction, call.requestId()));
   }
 
-  /** Deletes every key with the prefix, as {@link Kv#deletePrefix} does. */
+  /** Deletes every key with the prefix, as {@link Kv#deletePrefix(byte[])} does. */
   public CompletableFuture<Long> deletePrefix(byte[] prefix) {
-    return deletePrefix(prefix, "");
+    return deletePrefix(prefix, false).thenApply(PrefixDeleted::keys);
   }
 
-  /** Deletes every key with the prefix, as {@link Kv#deletePrefixOnline} does. */
-  public CompletableFuture<Long> deletePrefixOnline(byte[] prefix) {
-    return deletePrefix(prefix, "&online=true");
-  }
-
-  private CompletableFuture<Long> deletePrefix(byte[] prefix, String options) {
+  /** Deletes every key with the prefix, as {@link Kv#deletePrefix(byte[], boolean)} does. */
+  public CompletableFuture<PrefixDeleted> deletePrefix(byte[] prefix, boolean online) {
     String encoded = PercentEncoding.query(prefix);
     HttpCall call =
-        HttpCall.delete(ROOT + "?prefix=" + encoded + "&confirm=" + encoded + options).once();
+        HttpCall.delete(
+                ROOT
+                    + "?prefix="
+                    + encoded
+                    + "&confirm="
+                    + encoded
+                    + (online ? "&online=true" : ""))
+            .once();
     return transport.send(
-        call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
+        call,
+        ResponseDecoder.of(response ->
+            new PrefixDeleted(
+                Json.object(response.body()).path("deleted").asLong(),
+                response.headers().firstValue("Quorate-Undo-Position"))));
   }
 
   /** Compacts the tenant's history, as {@link Kv#compact} does. */

@@ -230,9 +230,13 @@ public final class Kv {
     return Blocking.write(async.deletePrefix(prefix));
   }
 
-  /** As {@link #deletePrefix(byte[])}, but in small steps, and without a pause. */
-  public long deletePrefixOnline(byte[] prefix) {
-    return Blocking.write(async.deletePrefixOnline(prefix));
+  /**
+   * Deletes every key with the prefix, and also returns how to undo that.
+   *
+   * @param online whether to delete in small steps, which need no pause, instead of in one
+   */
+  public PrefixDeleted deletePrefix(byte[] prefix, boolean online) {
+    return Blocking.write(async.deletePrefix(prefix, online));
   }
 
   /**

@@ -130,8 +130,8 @@ public record ScanRequest(
   }
 
   /**
-   * Returns a request that reads all groups as they were at one instant. Such a scan never shows a
-   * write without one that was acknowledged before it was sent. It may delay writes briefly.
+   * Returns a request that reads one instant and states its time, also within one group. A scan of
+   * several groups does that by default, and may delay writes briefly.
    */
   public ScanRequest withSnapshot(boolean newSnapshot) {
     return new ScanRequest(

@@ -98,11 +98,11 @@ final class BackupFileCommands {
       name = "extract",
       header = "Write the keys of a tenant from a backup to a file, without a cluster.",
       description = {
-        "The backup is verified first. `quorate kv import` takes the file. Keys with a lease, and",
+        "The archive's later changes are not included. `quorate kv import` takes the file. Keys with a lease, and",
         "keys that have expired, are left out.",
         "",
         "With --format etcd, the file is a snapshot for `etcdutl snapshot restore`. It has the keys",
-        "with a lease too, and each lease gets 60 seconds. $TMPDIR needs space for a copy of the keys."
+        "with a lease too, and each lease gets its whole TTL. $TMPDIR needs space for a copy of the keys."
       },
       footer = {
         "  quorate backup extract acme-20261231-3f9a1c-12 keys.ndjson --directory /backups",

@@ -13,8 +13,7 @@ public final class ConsistencyOption {
       names = "--consistency",
       paramLabel = "LEVEL",
       description =
-          "linearizable (default) reads each Raft group at an instant of its own; snapshot reads"
-              + " all groups at one instant.")
+          "linearizable (default) or snapshot. Both read one instant, and snapshot also states its time.")
   Level level = Level.LINEARIZABLE;
 
   public boolean isSnapshot() {

@@ -11,6 +11,7 @@ import io.quorate.cli.diff.UndoState;
 import io.quorate.client.Admin;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
+import io.quorate.client.PrefixDeleted;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.model.watch.Positions;
@@ -19,6 +20,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -137,31 +139,32 @@ final class DeleteCommand extends ResultCommand {
               .formatted(counts.map(found -> keys(found.keys())).orElse("all keys"), prefix),
           prefix);
     }
-    // Unlike the response of a retried or failed deletion, this covers all that is deleted.
-    Optional<Positions> before =
-        ifReadable(() -> Positions.of(kv.page(range, 1, null).revisions()));
-    Runnable showUndo =
-        () ->
-            before.ifPresent(position ->
-                shell.say(
-                    "To undo this: quorate kv revert %s --only-deleted --before %s%s"
-                        .formatted(
-                            keys.option("--prefix", prefix),
-                            UndoState.of(shell, admin, bytes, null, position.text()),
-                            connection.arguments())));
-    long count;
+    // For a failure, and for steps that a retry may have followed.
+    Optional<String> before =
+        ifReadable(() -> Positions.of(kv.page(range, 1, null).revisions()).text());
+    Consumer<String> showUndo =
+        position ->
+            shell.say(
+                "To undo this: quorate kv revert %s --only-deleted --before %s%s"
+                    .formatted(
+                        keys.option("--prefix", prefix),
+                        UndoState.of(shell, admin, bytes, null, position),
+                        connection.arguments()));
+    PrefixDeleted deleted;
     try {
-      count = online ? kv.deletePrefixOnline(bytes) : kv.deletePrefix(bytes);
+      deleted = kv.deletePrefix(bytes, online);
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.PERMISSION_DENIED) {
-        showUndo.run();
+        before.ifPresent(showUndo);
       }
       throw e;
     }
-    report(count);
-    if (count > 0) {
+    report(deleted.keys());
+    if (deleted.keys() > 0) {
       shell.out().flush();
-      showUndo.run();
+      before
+          .map(earlier -> online ? earlier : deleted.undoPosition().orElse(earlier))
+          .ifPresent(showUndo);
     }
   }
 

@@ -150,15 +150,13 @@ record Rebuild(
   }
 
   private RestoreCluster request(String backupId, @Nullable String time, boolean takesOver) {
-    return takesOver && file.hasBackupKey()
-        ? new RestoreCluster(
-            backupId,
-            time,
-            JobInfo.HIGH,
-            true,
-            file.isProvisional() ? null : file.clusterId(),
-            null)
-        : new RestoreCluster(backupId, time, JobInfo.HIGH);
+    boolean records = takesOver && file.hasBackupKey();
+    return new RestoreCluster(
+        backupId,
+        Objects.requireNonNullElse(time, RestoreCluster.AT_BACKUP),
+        JobInfo.HIGH,
+        records,
+        records && !file.isProvisional() ? file.clusterId() : null);
   }
 
   /** Uploads the downloaded backup, and returns its restore. */

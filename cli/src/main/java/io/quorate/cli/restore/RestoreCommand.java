@@ -47,8 +47,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class RestoreCommand extends CommandGroup {
 
-  private static final String AT_BACKUP = "backup";
-
   /** The time that a restore reaches. */
   static class TimeOption {
     @Option(
@@ -257,7 +255,7 @@ public final class RestoreCommand extends CommandGroup {
       name = "in-place",
       header = "Restore a backup over the current keys of its tenant, or of its group.",
       description = {
-        "The current keys are backed up first; restore that backup to undo this. Then keys that",
+        "The current keys are backed up first, and the command that undoes this is printed. Then keys that",
         "differ are written, and those that the backup lacks are deleted, in one step while the",
         "tenant is paused. Locks are not changed. Exit code 6: the restore has failed, or had to skip",
         "keys. A group's backup is restored key by key, wherever its shards are now."
@@ -330,11 +328,12 @@ public final class RestoreCommand extends CommandGroup {
                 pause.online,
                 pause.controllersStopped));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
-    if (keys.hasSeveral()) {
-      shell.say(
-          "To undo this: quorate restore in-place %s %s %s%s"
-              .formatted(begun.savedAs(), target, keys.arguments(), options.connectionArguments()));
-    }
+    shell.say(
+        "To undo this: "
+            + "quorate restore in-place %s %s %s"
+                .formatted(begun.savedAs(), target, keys.arguments())
+                .strip()
+            + options.connectionArguments());
     JobWait wait = new JobWait(shell, admin);
     JobInfo job = run.waitOption.waits ? wait.untilEnded(begun) : begun;
     int code = wait.report(options, table(), job, run.waitOption.waits);
@@ -368,12 +367,11 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--at",
               paramLabel = "TIME",
-              defaultValue = "latest",
               description =
                   "The state to restore: latest (default), "
                       + TimeArgument.FORMS
                       + ", or backup, which loses the later writes and revocations.")
-          String time,
+          @Nullable String time,
       @Option(
               names = "--take-over",
               negatable = true,
@@ -389,7 +387,9 @@ public final class RestoreCommand extends CommandGroup {
       @Mixin DryRun dryRun,
       @Mixin PriorityOption priority) {
     String at =
-        time.equals(AT_BACKUP) ? null : new TimeArgument.OrLatest().convert(time).forRequest();
+        time == null || time.equals(RestoreCluster.AT_BACKUP)
+            ? time
+            : new TimeArgument.OrLatest().convert(time).forRequest();
     if (dryRun.isRequested()) {
       return preview(
           options,
@@ -404,10 +404,7 @@ public final class RestoreCommand extends CommandGroup {
         "This replaces the users of this cluster by those of the same name in the backup."
             + (stopsOld ? " The old cluster then rejects all writes." : ""),
         backup);
-    JobInfo begun =
-        admin.call(
-            new RestoreCluster(
-                backup, at, priority.name, stopsOld, replaces, takesOver == null ? true : null));
+    JobInfo begun = admin.call(new RestoreCluster(backup, at, priority.name, takesOver, replaces));
     return new JobWait(shell, admin).report(options, table(), begun, waitOption.waits);
   }
 }

@@ -238,10 +238,10 @@ final class MachineFilesTest {
     assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false, false).plan(store, ""))
         .hasMessageContaining("add --backup c");
     assertThat(new Rebuild(shell, file, "c", null, false, false).plan(store, ""))
-        .isEqualTo(new RestoreCluster("c", null, "high", true, "old", null));
+        .isEqualTo(new RestoreCluster("c", "backup", "high", true, "old"));
     assertThat(new Rebuild(shell, file, null, null, false, false).plan(store, "rebuilt"))
         .as("the archive counts, although the file is from before it was on")
-        .isEqualTo(new RestoreCluster("b", "latest", "high", true, "old", null));
+        .isEqualTo(new RestoreCluster("b", "latest", "high", true, "old"));
   }
 
   @Test
@@ -373,7 +373,7 @@ final class MachineFilesTest {
     assertThatThrownBy(() -> new Rebuild(shell, file, null, null, false, false).plan(store, ""))
         .hasMessageContaining("--at backup");
     assertThat(new Rebuild(shell, file, null, Rebuild.AT_BACKUP, false, false).plan(store, ""))
-        .isEqualTo(new RestoreCluster("a", null, "high", true, "old", null));
+        .isEqualTo(new RestoreCluster("a", "backup", "high", true, "old"));
   }
 
   @Test

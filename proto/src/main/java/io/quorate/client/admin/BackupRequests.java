@@ -512,19 +512,21 @@ public interface BackupRequests {
       status = 201)
   record RestoreCluster(
       @Schema(example = "system-20261231-0-1") String backup,
-      @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
+      @Schema(
+              "Point in time, as in `POST /admin/v1/restores`, or `backup` for the backup's own state. The default is `latest`, except for an uploaded backup")
+          @Nullable String at,
       @JobPriority @Nullable String priority,
       @Schema(
-              "Whether to stop the cluster that made the backup, and those that were rebuilt from it, by a record in the backup store")
+              "Whether to stop the cluster that made the backup, and those that were rebuilt from it, by a record in the backup store. By default, the restore writes that record, but fails if that cluster still runs")
           @Nullable Boolean takeOver,
-      @Schema("With `take_over`: the id of a further cluster to stop") @Nullable String replaces,
-      @Schema("With `take_over`: fail if the cluster that made the backup still runs")
-          @Nullable Boolean ifStopped)
+      @Schema("The id of a further cluster to stop") @Nullable String replaces)
       implements AdminRequest<JobInfo> {
+    /** The {@link #at} that leaves out the archive. */
+    public static final String AT_BACKUP = "backup";
 
-    /** Creates a request without a takeover. */
+    /** Creates a request that takes over from a stopped cluster. */
     public RestoreCluster(String backup, @Nullable String at, @Nullable String priority) {
-      this(backup, at, priority, null, null, null);
+      this(backup, at, priority, null, null);
     }
   }
 }

@@ -151,20 +151,20 @@ public record RestoreActions(
   private Future<JobInfo> restoreCluster(Call<RestoreCluster> call) {
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder()
-            .setPriority(BackupActions.priority(call, call.request().priority()))
-            .setUntilMs(untilMs(call.request().at()));
+            .setPriority(BackupActions.priority(call, call.request().priority()));
     String replaces = call.request().replaces();
-    boolean takesOver = Boolean.TRUE.equals(call.request().takeOver());
+    Boolean chosen = call.request().takeOver();
+    boolean takesOver = !Boolean.FALSE.equals(chosen);
     if (replaces != null && !(takesOver && replaces.matches(Takeovers.CLUSTER_ID))) {
       throw QuorateException.invalidField(
-          "replaces", "must be a cluster's id, and needs take_over");
+          "replaces", "must be a cluster's id, and needs a takeover");
     }
     if (takesOver) {
       FormatLevel.FLEET.require(backups.catalogs().current(), "a takeover");
       restore
           .getTakeoverBuilder()
           .setReplacedId(Objects.requireNonNullElse(replaces, ""))
-          .setIfStopped(Boolean.TRUE.equals(call.request().ifStopped()));
+          .setIfStopped(chosen == null);
     }
     return views
         .get()
@@ -177,9 +177,19 @@ public record RestoreActions(
             throw QuorateException.invalid(
                 "backup %s is not a cluster backup".formatted(backup.backupId()));
           }
-          restore.mergeFrom(RestoreRequests.cluster(backup).build());
+          restore
+              .mergeFrom(RestoreRequests.cluster(backup).build())
+              .setUntilMs(untilMs(clusterTime(call.request().at(), backup)));
           return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
         });
+  }
+
+  /** The time that a cluster is restored to; null for the backup's. An upload has no archive. */
+  static @Nullable String clusterTime(@Nullable String at, BackupInfo backup) {
+    if (at == null) {
+      return backup.upload() == null ? "latest" : null;
+    }
+    return at.equals(RestoreCluster.AT_BACKUP) ? null : at;
   }
 
   /** Fails if a group has keys of tenants, or if that is not known. */

@@ -98,7 +98,14 @@ public record RestorePreview(
 
   private Future<RestorePlan> plan(Call<PlanRestore> call, BackupInfo named, BackupInfo backup) {
     PlanRestore given = call.request();
-    String at = RestoreChecks.timestamp(given.at(), backups.clusterTime().millis());
+    boolean isOfCluster =
+        named.shards() == 0
+            && named.group() == null
+            && Stream.of(given.into(), given.source(), given.target()).allMatch(Objects::isNull);
+    String at =
+        RestoreChecks.timestamp(
+            isOfCluster ? RestoreActions.clusterTime(given.at(), named) : given.at(),
+            backups.clusterTime().millis());
     PlanRestore request =
         new PlanRestore(
             backup.backupId(),

@@ -201,7 +201,15 @@ final class BackupActions {
   Optional<Map<String, String>> restoreCluster(Target target) throws InterruptedException {
     JudgedGateway gateway = sequence.gateway();
     String path = "backups/" + target.backup().id() + ":restore-cluster";
-    Optional<JsonNode> started = gateway.admin("POST", path, target.body().toString());
+    Optional<JsonNode> started =
+        gateway.admin(
+            "POST",
+            path,
+            target
+                .body()
+                .put("at", target.at().isEmpty() ? "backup" : target.at())
+                .put("take_over", false)
+                .toString());
     Optional<JsonNode> job = started.isEmpty() ? started : gateway.awaitOk(started.get());
     if (job.isEmpty()) {
       return Optional.empty();

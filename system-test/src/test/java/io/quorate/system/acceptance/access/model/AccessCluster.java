@@ -166,7 +166,7 @@ final class AccessCluster implements AutoCloseable {
         admin(
                 "POST",
                 "backups/" + backup + ":restore-cluster",
-                "{'at':'%s'}".formatted(Instant.ofEpochMilli(ms)))
+                "{'at':'%s','take_over':false}".formatted(Instant.ofEpochMilli(ms)))
             .json()
             .required("job_id")
             .asText();
