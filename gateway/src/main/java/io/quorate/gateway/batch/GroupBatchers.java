@@ -1,6 +1,6 @@
 package io.quorate.gateway.batch;
 
-import io.quorate.model.job.PausingJobs;
+import io.quorate.model.catalog.PausingJobs;
 import io.quorate.model.routing.GroupRoute;
 import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;

@@ -31,6 +31,8 @@ public record DeletionJob(Dispatcher dispatcher, CatalogClient catalog, int time
   private static final long POLL_MS = 50;
 
   /**
+   * The result of a deletion.
+   *
    * @param before each group's last revision with the keys
    */
   public record Deleted(long keys, Map<String, Long> before) {}

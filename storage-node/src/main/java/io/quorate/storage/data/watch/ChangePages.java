@@ -1,6 +1,6 @@
 package io.quorate.storage.data.watch;
 
-import io.quorate.model.job.PausingJobs;
+import io.quorate.model.catalog.PausingJobs;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;

@@ -39,7 +39,7 @@ public record KeyDifference(
   /** Whether the key has the wanted value and lease now, whoever has written them. */
   public boolean isWrittenIn(StateView view) {
     Version latest = view.get(storeKey(), view.position().revision());
-    return wanted == null || latest == null
+    return (wanted == null || latest == null)
         ? wanted == null && latest == null
         : Arrays.equals(wanted.value(), latest.value())
             && wanted.leaseId() == latest.leaseId()

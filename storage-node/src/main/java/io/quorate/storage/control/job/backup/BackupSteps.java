@@ -9,7 +9,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.model.catalog.BackupWorks;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.JobPriorities;
-import io.quorate.model.job.PausingJobs;
+import io.quorate.model.catalog.PausingJobs;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.rows.JobPause;

@@ -1,8 +1,7 @@
-package io.quorate.model.job;
+package io.quorate.model.catalog;
 
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.model.catalog.CatalogKeys;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +13,7 @@ public final class PausingJobs {
   public static Optional<JobRecord> of(List<JobRecord> running, int tenantId) {
     return running.stream()
         .filter(job ->
-            (RevertJob.reverts(job, tenantId) && job.getRevert().getPauses())
+            (job.getRevert().getScope().getTenantId() == tenantId && job.getRevert().getPauses())
                 || (job.getOverwrite().getTenant().getTenantId() == tenantId
                     && isPausing(job.getOverwrite())))
         .findFirst();
