@@ -154,7 +154,8 @@ public record RestoreActions(
             .setPriority(BackupActions.priority(call, call.request().priority()));
     String replaces = call.request().replaces();
     Boolean chosen = call.request().takeOver();
-    boolean takesOver = !Boolean.FALSE.equals(chosen);
+    boolean takesOver =
+        chosen == null ? FormatLevel.FLEET.isActiveIn(backups.catalogs().current()) : chosen;
     if (replaces != null && !(takesOver && replaces.matches(Takeovers.CLUSTER_ID))) {
       throw QuorateException.invalidField(
           "replaces", "must be a cluster's id, and needs a takeover");

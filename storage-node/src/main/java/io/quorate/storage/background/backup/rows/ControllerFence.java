@@ -2,7 +2,6 @@ package io.quorate.storage.background.backup.rows;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.google.common.collect.Iterables;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -12,6 +11,7 @@ import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -93,14 +93,16 @@ final class ControllerFence {
     }
     try {
       ByteString spec = nested(nested(value.substring(PROTOBUF.size())));
-      return TimeUnit.SECONDS.toMillis(Iterables.getLast(second(spec).getVarintList(), 0L));
+      List<Long> seconds = second(spec).getVarintList();
+      return seconds.isEmpty() ? 0 : TimeUnit.SECONDS.toMillis(seconds.getLast());
     } catch (InvalidProtocolBufferException malformed) {
       return 0;
     }
   }
 
   private static ByteString nested(ByteString message) throws InvalidProtocolBufferException {
-    return Iterables.getLast(second(message).getLengthDelimitedList(), ByteString.EMPTY);
+    List<ByteString> fields = second(message).getLengthDelimitedList();
+    return fields.isEmpty() ? ByteString.EMPTY : fields.getLast();
   }
 
   private static UnknownFieldSet.Field second(ByteString message)
