@@ -1,7 +1,5 @@
 package io.quorate.storage.platform.identity;
 
-import java.util.zip.CRC32C;
-
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.Message;
@@ -13,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

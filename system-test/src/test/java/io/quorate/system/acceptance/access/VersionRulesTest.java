@@ -43,6 +43,10 @@ final class VersionRulesTest {
 
   /** Returns all output of a command, which must succeed. */
   private String run(String command, String input) {
+    return run(command, input, ExitCode.OK);
+  }
+
+  private String run(String command, String input, int exitCode) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(bytes, true, UTF_8);
     Map<String, String> env =
@@ -57,7 +61,7 @@ final class VersionRulesTest {
         QuorateCli.run(
             new Shell(env, new ByteArrayInputStream(input.getBytes(UTF_8)), out, out, ""),
             command.split(" "));
-    assertThat(code).as("%s: %s", command, bytes.toString(UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(code).as("%s: %s", command, bytes.toString(UTF_8)).isEqualTo(exitCode);
     return bytes.toString(UTF_8);
   }
 
@@ -102,7 +106,7 @@ final class VersionRulesTest {
 
     String revert = undo.group(1).replace("'", "").replace(" --only-deleted", "");
     assertThat(run(revert + " --dry-run")).containsPattern("skip +app/db");
-    run(revert + " --yes");
+    assertThat(run(revert + " --yes", "", ExitCode.CONFLICT)).contains("left alone: app/db");
     assertThat(run("kv get app/url")).isEqualTo("good");
     assertThat(run("kv get app/db")).isEqualTo("harmless");
     assertThat(run("kv history app/db -o table")).doesNotContain("secret");
