@@ -42,8 +42,7 @@ record ReleaseWithBackups(Release release, String tenantBackup, String clusterBa
           "restore",
           "cluster",
           clusterBackup,
-          "--at",
-          "latest",
+          "--no-take-over",
           "--yes");
 
       Session user = new Session(next.url(), "default", "admin", stopped.password());
