@@ -37,6 +37,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -167,7 +168,7 @@ final class LargeChangesIT {
   }
 
   private static byte[] key(int number) {
-    return "k/%07d".formatted(number).getBytes(UTF_8);
+    return String.format(Locale.ROOT, "k/%07d", number).getBytes(UTF_8);
   }
 
   private void fill(char letter, int bytes) {

@@ -18,6 +18,7 @@ import io.quorate.system.move.Moves;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 
@@ -116,7 +117,7 @@ final class FullDiskMix implements AutoCloseable {
   }
 
   private static String folder(int number) {
-    return "f/%04d/".formatted(number);
+    return String.format(Locale.ROOT, "f/%04d/", number);
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ final class FullStoreDiskTest {
   }
 
   private static String key(int number) {
-    return "%05d".formatted(number);
+    return String.format(Locale.ROOT, "%05d", number);
   }
 
   @Test
