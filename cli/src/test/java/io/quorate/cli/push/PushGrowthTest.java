@@ -52,7 +52,15 @@ class PushGrowthTest {
       long nanos = threads.getCurrentThreadCpuTime();
       Cli.Result result =
           Cli.signedIn(home, gateway)
-              .run("kv", "push", files.toString(), "--prefix=c/", "--prune", "--yes", "--diff");
+              .run(
+                  "kv",
+                  "push",
+                  files.toString(),
+                  "--prefix=c/",
+                  "--prune",
+                  "--yes",
+                  "--diff",
+                  "--online");
       Cost cost =
           new Cost(
               count,

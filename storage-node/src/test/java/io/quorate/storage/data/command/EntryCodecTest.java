@@ -135,8 +135,12 @@ class EntryCodecTest {
     samples.put(
         "pause",
         Arrays.stream(Command.Pause.Step.values())
+            .filter(step -> step != Command.Pause.Step.COMMIT_AND_DELIVER)
             .<Command>map(step -> new Command.Pause(step, 7, 300, 9))
             .toList());
+    samples.put(
+        "pause-deliver",
+        List.of(new Command.Pause(Command.Pause.Step.COMMIT_AND_DELIVER, 7, 300, 9)));
     return samples;
   }
 

@@ -91,7 +91,7 @@ public record JobPause(Group group, int tenantId, long jobId) {
    * revert has no backup to undo it, so it leaves the earlier history.
    */
   public Command.Pause commitOf(JobRecord job) {
-    Step step = job.hasOverwrite() ? Step.COMMIT_AND_COMPACT : Step.COMMIT;
+    Step step = job.getOverwrite().getPauses() ? Step.COMMIT_AND_COMPACT : Step.COMMIT;
     boolean reloads =
         group.machine().tenantRevision(tenantId).isTracked()
             && !job.getRevert().getScope().hasDeletion();

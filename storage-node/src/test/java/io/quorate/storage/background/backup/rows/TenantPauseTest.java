@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TenantPauseTest {
   private static final JobRecord REVERT = JobRecord.getDefaultInstance();
   private static final JobRecord RESTORE =
-      JobRecord.newBuilder().setOverwrite(BackupWork.getDefaultInstance()).build();
+      JobRecord.newBuilder().setOverwrite(BackupWork.newBuilder().setPauses(true)).build();
   private static final int TENANT = 11;
   private static final int OTHER = 12;
   private static final long JOB = 7;
