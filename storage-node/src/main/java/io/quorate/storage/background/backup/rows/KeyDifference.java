@@ -36,7 +36,7 @@ public record KeyDifference(
     return wanted == null ? 0 : wanted.ttlMs(nowMs);
   }
 
-  /** Whether the key has the wanted value and lease now, whoever has written them. */
+  /** Whether the key's latest version has the target value and lease, regardless of its author. */
   public boolean isWrittenIn(StateView view) {
     Version latest = view.get(storeKey(), view.position().revision());
     return (wanted == null || latest == null)
