@@ -85,7 +85,9 @@ class ClusterLifeTest {
 
   @BeforeAll
   static void startOnce() {
-    cluster = new TestCluster(directory, "dev", 3, 3);
+    // The tests choose the leaders, so a stall of the busy machine must not cause an election.
+    cluster =
+        new TestCluster(directory, "dev", 3, 3).with("QUORATE_RAFT_ELECTION_TIMEOUT_MS", 3_000);
     cluster.startAndAwaitReady();
     catalog = cluster.catalog("n2");
     // The first leader of a new group hands it to its preferred node, in the middle of any test.

@@ -321,8 +321,7 @@ class BackupStepsTest {
         .addGroups("g1")
         .getTenantBuilder()
         .setTenantId(GroupHarness.TENANT);
-    // A new leader may queue the step before it has applied the start of the pause.
-    tick();
+
     Command pause = new Command.Pause(Command.Pause.Step.BEGIN, GroupHarness.TENANT, 2, 1);
     var _ = group.propose(pause).toCompletableFuture().join();
 
