@@ -63,13 +63,17 @@ final class BackupFileCommands {
 
   @Command(
       name = "upload",
-      header = "Upload a downloaded file as a new backup.",
+      header = "Upload a downloaded file, or a snapshot of etcd, as a new backup.",
       description = {
         "The cluster checks all of the file before it lists the backup, which gets a new id. With",
-        "-o json, the result has that id. Only admins can upload the backup of a cluster or group."
+        "-o json, the result has that id. Only admins can upload the backup of a cluster or group.",
+        "",
+        "A file of `etcdctl snapshot save` becomes a backup of your tenant, which you must own.",
+        "`quorate restore in-place` then replaces the tenant's keys and leases by it."
       },
       footer = {
         "  quorate backup upload acme.qbackup",
+        "  quorate backup upload etcd.db",
         "  quorate backup upload acme.qbackup --key-file transport.key"
       })
   static final class Upload extends ResultCommand {

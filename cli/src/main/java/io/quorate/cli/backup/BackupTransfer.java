@@ -4,6 +4,8 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.WholeFile;
+import io.quorate.cli.bulk.ScratchFiles;
+import io.quorate.cli.bulk.SortedSnapshot;
 import io.quorate.cli.output.StatusLine;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
@@ -71,7 +73,8 @@ public final class BackupTransfer {
   }
 
   public BackupInfo upload(Path file) throws IOException {
-    try (InputStream in = Shell.isStream(file) ? shell.in() : Files.newInputStream(file)) {
+    try (ScratchFiles scratch = new ScratchFiles(shell);
+        InputStream in = open(file, scratch)) {
       return transfers.upload(
           in,
           key,
@@ -87,6 +90,15 @@ public final class BackupTransfer {
     } finally {
       line.clear();
     }
+  }
+
+  private InputStream open(Path file, ScratchFiles scratch) throws IOException {
+    if (Shell.isStream(file)) {
+      return shell.in();
+    }
+    return SortedSnapshot.isOne(file)
+        ? SortedSnapshot.convert(file, scratch)
+        : Files.newInputStream(file);
   }
 
   /** Damage has the exit code that it has from a test and from the status. */

@@ -15,7 +15,7 @@ import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.BeginTransferRequest;
-import io.quorate.internal.v1.StorageQuota;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TransferRequest;
 import io.quorate.model.backup.UploadIds;
 import io.quorate.model.catalog.Memberships;
@@ -90,12 +90,12 @@ public record UploadActions(BackupActions backups, NodeClient nodes, AuditTrail 
     return backups
         .requireBelowLimit(call.caller())
         .compose(isBelow -> {
-          StorageQuota quota =
+          TenantRecord tenant =
               call.caller().isStaff()
-                  ? StorageQuota.getDefaultInstance()
-                  : calls().activeTenant(call.caller()).getStorageQuota();
-          requireSize(call.request().sizeBytes(), quota.getMaxBytes());
-          begin.getUploadBuilder().setQuota(quota);
+                  ? TenantRecord.getDefaultInstance()
+                  : calls().activeTenant(call.caller());
+          requireSize(call.request().sizeBytes(), tenant.getStorageQuota().getMaxBytes());
+          begin.getUploadBuilder().setQuota(tenant.getStorageQuota()).setShards(tenant.getShards());
           return calls().begin(begin.build());
         });
   }

@@ -5,10 +5,13 @@ import io.quorate.internal.v1.BeginTransferRequest;
 import io.quorate.model.secret.MasterKeys;
 import io.quorate.proto.admin.BackupEnvelope;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.etcd.EtcdUpload;
 import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Turns an uploaded file into a backup of the store. The parts are written under the cluster's own
@@ -37,27 +41,62 @@ record BackupImport(
   BackupInfo readFrom(InputStream file, Optional<MasterKeys> callerKey) throws IOException {
     BackupEnvelope body = new BackupEnvelope(file);
     body.requireSize(request.getUpload().getSizeBytes());
-    FileFormat.Opened opened = FileFormat.open(body, store.keys(), callerKey);
+    int kind = body.read();
+    return kind == EtcdUpload.KIND
+        ? readSnapshot(body)
+        : readBackup(FileFormat.open(kind, body, store.keys(), callerKey), body);
+  }
+
+  private BackupInfo readBackup(FileFormat.Opened opened, BackupEnvelope body) throws IOException {
     InputStream content = opened.content();
     UploadedManifest manifest = new UploadedManifest(request, opened.isAuthentic(), nowMs);
     int length = ByteBuffer.wrap(read(content, Integer.BYTES)).getInt();
     BackupInfo claimed = manifest.parse(read(content, manifest.checkedLength(length)));
+    return store(
+        opened.isAuthentic(),
+        sums -> {
+          Map<String, Long> sizes = new HashMap<>();
+          for (BackupInfo.Part part : claimed.parts()) {
+            try (BackupFile stored = store.create(request.getBackupId(), part.file())) {
+              copyPart(content, stored);
+              sums.put(part.file(), stored.sha256());
+              sizes.put(part.file(), stored.size());
+            }
+          }
+          requireEnd(content, body);
+          return manifest.stored(claimed, sizes);
+        });
+  }
+
+  private BackupInfo readSnapshot(BackupEnvelope body) throws IOException {
+    SnapshotImport snapshot = new SnapshotImport(request, nowMs, throttle, cancelled);
+    snapshot.requireTenant();
+    DataInputStream content = new DataInputStream(new BufferedInputStream(body, BUFFER_BYTES));
+    return store(
+        true,
+        sums -> {
+          try (BackupFile stored = store.create(request.getBackupId(), SnapshotImport.PART)) {
+            BackupInfo backup = snapshot.write(content, stored);
+            sums.put(SnapshotImport.PART, stored.sha256());
+            requireEnd(content, body);
+            return backup;
+          }
+        });
+  }
+
+  private interface Parts {
+    /** Stores all parts, adds their checksums by name, and returns the manifest. */
+    BackupInfo write(Map<String, byte[]> sums) throws IOException;
+  }
+
+  private BackupInfo store(boolean isAuthentic, Parts parts) throws IOException {
     store.requireIdentity();
     boolean isListed = false;
     try {
       abandoned.mark(store, request.getBackupId());
       Map<String, byte[]> sums = new HashMap<>();
-      Map<String, Long> sizes = new HashMap<>();
-      for (BackupInfo.Part part : claimed.parts()) {
-        try (BackupFile stored = store.create(request.getBackupId(), part.file())) {
-          copyPart(content, stored);
-          sums.put(part.file(), stored.sha256());
-          sizes.put(part.file(), stored.size());
-        }
-      }
-      requireEnd(content, body);
-      BackupInfo backup = manifest.stored(claimed, sizes);
-      complete(backup, sums, sizes, opened.isAuthentic());
+      BackupInfo backup = parts.write(sums);
+      complete(backup, sums, isAuthentic);
       isListed = true;
       return backup;
     } finally {
@@ -69,8 +108,7 @@ record BackupImport(
     }
   }
 
-  private void complete(
-      BackupInfo backup, Map<String, byte[]> sums, Map<String, Long> sizes, boolean isAuthentic) {
+  private void complete(BackupInfo backup, Map<String, byte[]> sums, boolean isAuthentic) {
     UploadedRows rows =
         new UploadedRows(backup, request.getUpload().getQuota(), isAuthentic, nowMs);
     try {
@@ -86,7 +124,10 @@ record BackupImport(
     BackupStore.throwIfCancelled(cancelled);
     store.complete(backup, sums);
     // The store may have been unmounted meanwhile, or swept by a node whose clock is wrong.
-    store.requireFiles(backup.backupId(), sizes);
+    store.requireFiles(
+        backup.backupId(),
+        backup.parts().stream()
+            .collect(Collectors.toMap(BackupInfo.Part::file, BackupInfo.Part::sizeBytes)));
   }
 
   private static void copyPart(InputStream content, BackupFile stored) throws IOException {

@@ -75,10 +75,13 @@ final class FileFormat {
     file.write(digest.digest());
   }
 
-  /** Opens a body with one of the cluster's keys, or else with one of the caller's. */
-  static Opened open(InputStream body, Optional<MasterKeys> cluster, Optional<MasterKeys> caller)
+  /**
+   * Opens the body after its kind with one of the cluster's keys, or else with one of the caller's.
+   */
+  static Opened open(
+      int kind, InputStream body, Optional<MasterKeys> cluster, Optional<MasterKeys> caller)
       throws IOException {
-    int kind = body.read();
+
     byte[] sealed = body.readNBytes(SEALED_BYTES);
     String keyId = MasterKeys.keyIdOf(sealed).orElse("");
     if ((kind != CLUSTER_KEY && kind != CALLER_KEY) || keyId.isEmpty()) {
