@@ -35,6 +35,9 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
 
   private long reported;
 
+  /** As in etcd, the changes up to the compact revision have no previous values. */
+  private long compactRevision;
+
   private boolean hasSentEvents;
   private boolean isClosed;
 
@@ -56,6 +59,10 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
     this.id = id;
     this.request = request;
     this.whenEnded = whenEnded;
+  }
+
+  void compactedAt(long revision) {
+    compactRevision = revision;
   }
 
   void opened(OpenWatch watch) {
@@ -120,6 +127,7 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
     if (sent.isComplete()
         && !request.getFragment()
         && !startsAfter(revisions.get(0).revision())
+        && revisions.get(0).revision() > compactRevision
         && !lacksPrevious(revisions)) {
       WatchResponse head = sending(revisions.get(revisions.size() - 1).revision());
       var _ = call.responses().send(head, page.etcdEvents(WatchEvents::serialized));
@@ -129,6 +137,7 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
         revisions.stream()
             .filter(one -> !startsAfter(one.revision()))
             .flatMap(one -> one.changes().stream())
+            .map(this::asCompacted)
             .toList();
     sent =
         sent.compose(before ->
@@ -138,6 +147,12 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
             .onSuccess(this::send)
             // The client resumes after the last event that it has received.
             .onFailure(failure -> call.responses().stop(EtcdError.TIMEOUT.exception()));
+  }
+
+  private Change asCompacted(Change change) {
+    return change.revision() > compactRevision
+        ? change
+        : new Change(change.key(), change.revision(), change.put(), null, false, change.deleted());
   }
 
   private boolean lacksPrevious(List<RevisionChanges> revisions) {

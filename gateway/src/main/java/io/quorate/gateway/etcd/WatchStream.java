@@ -190,6 +190,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     if (request.getStartRevision() == 0) {
       watch.reported(state.revision());
     }
+    watch.compactedAt(state.compactRevision());
     watches.put(id, watch);
     Future<Void> created = send(call.watchResponse(state.revision(), id).setCreated(true));
     long from = store.watchStart(call.tenantId(), request.getStartRevision());

@@ -9,6 +9,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.client.Batch;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Watch;
 import io.quorate.etcd.v3.CompactionRequest;
 import io.quorate.etcd.v3.DeleteRangeRequest;
 import io.quorate.etcd.v3.DeleteRangeResponse;
@@ -32,6 +33,7 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Programs;
+import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.nio.file.Path;
@@ -255,6 +257,59 @@ class EtcdSnapshotIT {
           assertThat(watches.next().getCompactRevision()).isGreaterThan(seen + 1);
           Await.untilTrue("the keys expire", () -> keys(restored.client(), true).size() == 1);
         }
+      }
+    }
+  }
+
+  @Test
+  void aSnapshotReplacesItsTenantsKeysAndLeases() throws Exception {
+    try (EtcdClient client = newTenant("replaced")) {
+      for (long id : new long[] {11, 12, (1L << 62) - 1}) {
+        grant(client, id, 7_200);
+      }
+      fillRandomly(client, new Random(2));
+      List<KeyValue> expected = keys(client, false);
+      Path file = save("replaced");
+      fillRandomly(client, new Random(3));
+      client.call(
+          "etcdserverpb.Lease/LeaseRevoke",
+          LeaseTimeToLiveRequest.newBuilder().setID(11).build(),
+          HeaderResponse.getDefaultInstance());
+
+      String backup =
+          Json.parse(etcd.owner("replaced", "backup upload --json " + file).orFail().out())
+              .findValue("backup_id")
+              .asText();
+      etcd.owner("replaced", "restore in-place " + backup + " replaced --yes").orFail();
+
+      assertSame(
+          keys(client, false),
+          expected,
+          key -> key.clearCreateRevision().clearModRevision().clearVersion());
+      assertThat(lease(client, 11).getGrantedTTL()).isEqualTo(7_200);
+      etcd.createTenant("stranger");
+      assertThat(
+              etcd.owner("stranger", "restore in-place " + backup + " stranger --yes").exitCode())
+          .isEqualTo(ExitCode.NOT_FOUND);
+    }
+  }
+
+  @Test
+  void aClientsCompactionEndsNoNativeWatch() throws Exception {
+    try (EtcdClient source = newTenant("compacted");
+        QuorateClient client = etcd.cluster().clientBuilder().timeout(Await.PATIENCE).build()) {
+      var _ = client.auth().login("compacted", "ann", EtcdCluster.PASSWORD);
+      long first = source.put("key", "1");
+      source.put("key", "2");
+      compact(source, source.put("key", "3"));
+
+      try (Watch watch =
+          client
+              .kv()
+              .watch(
+                  io.quorate.client.WatchRequest.key(bytes("key").toByteArray())
+                      .fromRevision(first))) {
+        assertThat(watch.next(Await.PATIENCE).orElseThrow().revision()).isEqualTo(first);
       }
     }
   }

@@ -61,7 +61,7 @@ public final class ChangePages {
       return new ReadResult.Changed(Math.max(after, view.position().revision()), List.of());
     }
     // A long poll is up to date, although its revision may be old: nothing in its range changed.
-    long compactedUpTo = history.record().compactRevision() - 1;
+    long compactedUpTo = history.record().erasedRevision() - 1;
     if (request.waitMs() == 0 && after < compactedUpTo) {
       return new ReadResult.Compacted(after, compactedUpTo);
     }
@@ -115,7 +115,7 @@ public final class ChangePages {
       }
     }
     ReadResult.Changed changed =
-        changed(view, page, request, history.record().compactRevision(), nowMs);
+        changed(view, page, request, history.record().erasedRevision(), nowMs);
     PartMarks marks = new PartMarks(view, request.tenantId());
     return request.filter().transactions() ? marks.all(changed, from) : marks.ofChanges(changed);
   }
@@ -164,7 +164,7 @@ public final class ChangePages {
       StateView view,
       ChangePage page,
       ReadOperation.Changes request,
-      long compactRevision,
+      long erasedRevision,
       long nowMs) {
     List<Change> changes = new ArrayList<>(page.changes().size());
     for (MvccStore.Change change : page.changes()) {
@@ -172,7 +172,7 @@ public final class ChangePages {
         continue; // The watch wants no puts.
       }
       Change shown = change(view, change, nowMs);
-      if (request.waitMs() == 0 && change.revision() <= compactRevision) {
+      if (request.waitMs() == 0 && change.revision() <= erasedRevision) {
         shown = withoutPreviousValue(shown);
       }
       if (request.filter().wants(shown)) {

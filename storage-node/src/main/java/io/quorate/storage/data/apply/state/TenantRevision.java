@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param lastChange the revision of the tenant's last change; 0 if the tenant is not tracked
- * @param compactRevision watches, and reads through etcd's API, are rejected below this revision
- * @param erasedRevision all the tenant's reads below it are rejected; at most compactRevision
+ * @param compactRevision watches and reads through etcd's API are rejected below this revision
+ * @param erasedRevision all the tenant's reads and watches below it are rejected; at most
+ *     compactRevision
  * @param emptyAt the revision at which tracking began, if the tenant had no keys then; else 0
  * @param keys the keys of the last change; null if they were too many. They let a watch start at
  *     that change after its history is compacted.
