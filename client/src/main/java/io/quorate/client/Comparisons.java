@@ -176,7 +176,7 @@ public final class Comparisons {
       Keys.checkBound(comparison.end());
       Keys.checkBound(comparison.key());
     }
-    if (list.size() == Limits.MAX_TXN_OPERATIONS) {
+    if (list.size() == Limits.MAX_WIDE_OPERATIONS) {
       throw Operations.tooMany("comparisons");
     }
     list.add(comparison);

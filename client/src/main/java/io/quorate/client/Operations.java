@@ -210,7 +210,7 @@ public final class Operations {
 
   static QuorateException tooMany(String what) {
     return ErrorCode.TOO_MANY_OPERATIONS.error(
-        "a transaction has at most " + Limits.MAX_TXN_OPERATIONS + " " + what);
+        "a transaction has at most " + Limits.MAX_WIDE_OPERATIONS + " " + what);
   }
 
   /** Adds a write and its comparison, or neither. Servers of all releases understand that form. */
@@ -226,7 +226,7 @@ public final class Operations {
 
   private Operations add(ClientOperation operation) {
     List<ClientOperation> branch = isFailureBranch ? failure : success;
-    if (branch.size() == Limits.MAX_TXN_OPERATIONS) {
+    if (branch.size() == Limits.MAX_WIDE_OPERATIONS) {
       throw tooMany(EACH_BRANCH);
     }
     branch.add(operation);

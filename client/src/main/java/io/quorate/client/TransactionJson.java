@@ -57,7 +57,7 @@ record TransactionJson(JsonParser json) {
     expect(json.currentToken(), JsonToken.START_ARRAY, "\"" + name + "\" must be a list");
     List<Kind> kinds = new ArrayList<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
-      if (kinds.size() == Limits.MAX_TXN_OPERATIONS) {
+      if (kinds.size() == Limits.MAX_WIDE_OPERATIONS) {
         throw Operations.tooMany(Operations.EACH_BRANCH);
       }
       kinds.add(operation());

@@ -126,15 +126,15 @@ class TransactionTest {
   void tooManyAreRefusedAtOnce() {
     Comparisons comparisons = Transaction.when();
     Operations operations = Transaction.always();
-    for (int i = 0; i < Limits.MAX_TXN_OPERATIONS; i++) {
+    for (int i = 0; i < Limits.MAX_WIDE_OPERATIONS; i++) {
       comparisons.exists("k");
       operations.get("k");
     }
-    assertRefused(() -> comparisons.exists("k"), ErrorCode.TOO_MANY_OPERATIONS, "128 comparisons");
-    assertRefused(() -> operations.get("k"), ErrorCode.TOO_MANY_OPERATIONS, "128 operations");
+    assertRefused(() -> comparisons.exists("k"), ErrorCode.TOO_MANY_OPERATIONS, "2048 comparisons");
+    assertRefused(() -> operations.get("k"), ErrorCode.TOO_MANY_OPERATIONS, "2048 operations");
     // The other branch has its own count, and what was refused left nothing behind.
     Transaction built = operations.otherwise().get("k").build();
-    assertThat(built.operations(true)).hasSize(Limits.MAX_TXN_OPERATIONS);
+    assertThat(built.operations(true)).hasSize(Limits.MAX_WIDE_OPERATIONS);
     assertThat(json(built)).endsWith("{\"get\":{\"key\":\"k\"}}]}");
   }
 
@@ -214,11 +214,11 @@ class TransactionTest {
 
   @Test
   void tooManyInJsonAreRefusedToo() {
-    String many = "{\"get\":{}},".repeat(Limits.MAX_TXN_OPERATIONS) + "{\"get\":{}}";
+    String many = "{\"get\":{}},".repeat(Limits.MAX_WIDE_OPERATIONS) + "{\"get\":{}}";
     assertRefused(
         () -> Transaction.ofJson(bytes("{\"failure\":[" + many + "]}")),
         ErrorCode.TOO_MANY_OPERATIONS,
-        "128 operations");
+        "2048 operations");
   }
 
   private interface Attempt {

@@ -20,6 +20,7 @@ import io.quorate.client.Kv;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Scan;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Option;
       "and keeps its spelling.",
       "",
       "It shows the differences, asks, writes only what differs, and prints its undo command.",
-      "Up to 128 changes and about 4 MiB are one transaction; a larger push needs --online.",
+      "Up to 2,048 changes and about 4 MiB are one transaction; a larger push needs --online.",
       "Exit code 6: another client has changed the keys since the preview."
     },
     footer = {
@@ -79,7 +80,8 @@ public final class PushCommand extends ResultCommand {
 
   @Option(
       names = "--online",
-      description = "Allow several transactions, between which readers see a part of the push.")
+      description =
+          "Write transactions of 128 changes, between which readers see a part of the push.")
   boolean isOnline;
 
   @Mixin PushSource source = new PushSource();
@@ -115,7 +117,8 @@ public final class PushCommand extends ResultCommand {
             prunes,
             client.kv().scan(desired.range()),
             (before, after) -> diff.of(shell, before, after));
-    List<List<PushChange>> transactions = plan.transactions();
+    List<List<PushChange>> transactions =
+        plan.transactions(isOnline ? Limits.MAX_TXN_OPERATIONS : Limits.MAX_WIDE_OPERATIONS);
     List<Row> rows =
         plan.changes().stream()
             .map(change -> new Row(change.action(), change.key(), change.diff()))

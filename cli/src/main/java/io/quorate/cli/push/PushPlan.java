@@ -143,7 +143,7 @@ final class PushPlan {
   }
 
   /** Cuts the changes into as few transactions as their order allows. */
-  List<List<PushChange>> transactions() {
+  List<List<PushChange>> transactions(int mostChanges) {
     List<List<PushChange>> transactions = new ArrayList<>();
     List<PushChange> last = new ArrayList<>();
     long bytes = 0;
@@ -151,7 +151,7 @@ final class PushPlan {
       int more = change.requestBytes();
 
       if (transactions.isEmpty()
-          || last.size() == Limits.MAX_TXN_OPERATIONS
+          || last.size() == mostChanges
           || bytes + more > MAX_TRANSACTION_BYTES) {
         last = new ArrayList<>();
         transactions.add(last);

@@ -150,9 +150,7 @@ class PushCommandTest {
     for (int i = 0; i < 130; i++) {
       Files.writeString(files.resolve("f" + i), "1");
     }
-    Cli.Result refused = push("--yes");
-    assertThat(refused.code()).isEqualTo(ExitCode.CONFLICT);
-    assertThat(refused.err()).contains("nothing was changed", "--online");
+
     before(TXN, () -> gateway.store().put("c/f99", "1"));
     String time = "2030-01-02T03:04:05.678Z";
     gateway.firstChangeAt(time);
@@ -162,5 +160,17 @@ class PushCommandTest {
     Cli.Result rest = push("--yes");
     assertThat(rest.out()).contains("Applied 2 changes");
     assertThat(rest.err()).contains("--before " + time);
+  }
+
+  @Test
+  void aPushBeyondOneTransactionChangesNothing() throws IOException {
+    for (int i = 0; i < 5; i++) {
+      Files.writeString(files.resolve("f" + i), "1".repeat(1_000_000));
+    }
+
+    Cli.Result refused = push("--yes");
+
+    assertThat(refused.code()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(refused.err()).contains("nothing was changed", "--online");
   }
 }

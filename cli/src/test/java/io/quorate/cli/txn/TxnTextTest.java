@@ -190,10 +190,11 @@ class TxnTextTest {
 
   @Test
   void tooManyLinesAreRefusedAtTheFirstTooMany() {
-    assertThatThrownBy(() -> TxnText.parse("\n" + "get k\n".repeat(129)))
-        .hasMessage("line 130, column 1: a transaction has at most 128 operations in each branch");
-    assertThatThrownBy(() -> TxnText.parse("exists(k) = true\n".repeat(129)))
-        .hasMessage("line 129, column 1: a transaction has at most 128 comparisons");
+    assertThatThrownBy(() -> TxnText.parse("\n" + "get k\n".repeat(2049)))
+        .hasMessage(
+            "line 2050, column 1: a transaction has at most 2048 operations in each branch");
+    assertThatThrownBy(() -> TxnText.parse("exists(k) = true\n".repeat(2049)))
+        .hasMessage("line 2049, column 1: a transaction has at most 2048 comparisons");
   }
 
   /** Single quotes stand for double ones. */

@@ -69,9 +69,9 @@ public final class TxnMessages {
   }
 
   private static <Q, T> List<T> each(String name, List<Q> messages, Function<Q, T> reader) {
-    if (messages.size() > Limits.MAX_TXN_OPERATIONS) {
+    if (messages.size() > Limits.MAX_WIDE_OPERATIONS) {
       throw ErrorCode.TOO_MANY_OPERATIONS.error(
-          name + " has " + messages.size() + "; the limit is " + Limits.MAX_TXN_OPERATIONS);
+          name + " has " + messages.size() + "; the limit is " + Limits.MAX_WIDE_OPERATIONS);
     }
     List<T> all = new ArrayList<>(messages.size());
     for (Q message : messages) {

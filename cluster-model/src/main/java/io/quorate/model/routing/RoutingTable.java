@@ -18,6 +18,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.Txn;
@@ -276,6 +277,13 @@ public final class RoutingTable {
    * @throws QuorateException if it has no keys, or if not all nodes can run it
    */
   public Operation.OfTxn transaction(int tenantId, int shardCount, Txn txn) {
+    if (txn.isWide() && !txn.isPlainWrite()) {
+      throw Txn.tooMany();
+    } else if (txn.isWide() && !hasSafeDefaults()) {
+      throw ErrorCode.TOO_MANY_OPERATIONS.error(
+          "more than %s operations in a transaction need all storage nodes to be upgraded; finish the upgrade"
+              .formatted(Limits.MAX_TXN_OPERATIONS));
+    }
     Operation.OfTxn operation =
         Operation.OfTxn.of(tenantId, shardCount, epoch(), txn, hasTransactions());
     if (!hasTransactions() && OperationLevel.needsTransactions(operation)) {

@@ -57,9 +57,9 @@ final class TxnReader {
       throws IOException {
     return json.list(
         name,
-        Limits.MAX_TXN_OPERATIONS,
+        Limits.MAX_WIDE_OPERATIONS,
         ErrorCode.TOO_MANY_OPERATIONS.error(
-            "'" + name + "' has more than " + Limits.MAX_TXN_OPERATIONS + " elements"),
+            "'" + name + "' has more than " + Limits.MAX_WIDE_OPERATIONS + " elements"),
         value);
   }
 

@@ -172,11 +172,11 @@ class TxnReaderTest {
 
   @Test
   void moreThanTheLimitIsRefused() {
-    String gets = String.join(",", Collections.nCopies(128, "{'get':{'key':'k'}}"));
-    assertThat(read("{'success':[" + gets + "]}").success()).hasSize(128);
+    String gets = String.join(",", Collections.nCopies(2048, "{'get':{'key':'k'}}"));
+    assertThat(read("{'success':[" + gets + "]}").success()).hasSize(2048);
     assertRefused(
         "{'success':[" + gets + ",{'get':{'key':'k'}}]}",
         ErrorCode.TOO_MANY_OPERATIONS,
-        "more than 128");
+        "more than 2048");
   }
 }

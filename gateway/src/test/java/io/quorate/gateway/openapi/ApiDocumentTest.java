@@ -77,7 +77,7 @@ final class ApiDocumentTest {
     assertThat(batch.getInteger("maxItems")).isEqualTo(Limits.MAX_BATCH_OPERATIONS);
     for (String list : Set.of("compare", "success", "failure")) {
       JsonObject operations = schema("Txn").getJsonObject("properties").getJsonObject(list);
-      assertThat(operations.getInteger("maxItems")).isEqualTo(Limits.MAX_TXN_OPERATIONS);
+      assertThat(operations.getInteger("maxItems")).isEqualTo(Limits.MAX_WIDE_OPERATIONS);
     }
     assertThat(schema("IfMatch").getInteger("maxItems")).isEqualTo(Limits.MAX_CONDITION_REVISIONS);
   }

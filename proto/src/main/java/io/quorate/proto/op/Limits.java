@@ -33,8 +33,11 @@ public final class Limits {
   /** Records of one user request to {@code POST /v1/bulk}. */
   public static final int MAX_BULK_RECORDS = 10_000;
 
-  /** Comparisons of a transaction, and operations in each of its branches. */
+  /** Comparisons of a transaction, and operations in each of its branches, of any kind. */
   public static final int MAX_TXN_OPERATIONS = 128;
+
+  /** The same for a {@link Txn#isWide wide} transaction. */
+  public static final int MAX_WIDE_OPERATIONS = 2_048;
 
   /** Comparisons and operations of a transaction, together with those of all nested ones. */
   public static final int MAX_NESTED_OPERATIONS = 4_096;

@@ -18,14 +18,31 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
     compares = List.copyOf(compares);
     success = List.copyOf(success);
     failure = List.copyOf(failure);
-    if (compares.size() > Limits.MAX_TXN_OPERATIONS
-        || success.size() > Limits.MAX_TXN_OPERATIONS
-        || failure.size() > Limits.MAX_TXN_OPERATIONS) {
-      throw new QuorateException(
-          ErrorCode.TOO_MANY_OPERATIONS,
-          "a transaction has at most %s comparisons, and as many operations in each branch"
-              .formatted(Limits.MAX_TXN_OPERATIONS));
+    if (Math.max(compares.size(), Math.max(success.size(), failure.size()))
+        > Limits.MAX_WIDE_OPERATIONS) {
+      throw tooMany();
     }
+  }
+
+  /** The error for a transaction that is too wide. */
+  public static QuorateException tooMany() {
+    return ErrorCode.TOO_MANY_OPERATIONS.error(
+        "a transaction has at most %s comparisons, and as many operations in each branch; %s if it only puts and deletes keys after comparing their revisions or versions, and has no failure branch"
+            .formatted(Limits.MAX_TXN_OPERATIONS, Limits.MAX_WIDE_OPERATIONS));
+  }
+
+  /** Whether it exceeds {@link Limits#MAX_TXN_OPERATIONS}, which only a plain write may. */
+  public boolean isWide() {
+    return Math.max(compares.size(), Math.max(success.size(), failure.size()))
+        > Limits.MAX_TXN_OPERATIONS;
+  }
+
+  /** Whether it only puts and deletes keys, after comparing their numbers or one range's sum. */
+  public boolean isPlainWrite() {
+    return failure.isEmpty()
+        && success.stream()
+            .allMatch(step -> step instanceof TxnStep.Put || step instanceof TxnStep.Delete)
+        && (compares.size() == 1 || compares.stream().allMatch(Compare.OfNumber.class::isInstance));
   }
 
   /** The steps that run if the comparisons hold, or those that run if they don't. */

@@ -79,9 +79,9 @@ final class TxnCodec {
       throw new MalformedException("transactions are nested too deeply");
     }
     return new Txn(
-        in.list("comparisons", Limits.MAX_TXN_OPERATIONS, TxnCodec::compare),
-        in.list("operations", Limits.MAX_TXN_OPERATIONS, next -> step(next, depth)),
-        in.list("operations", Limits.MAX_TXN_OPERATIONS, next -> step(next, depth)));
+        in.list("comparisons", Limits.MAX_WIDE_OPERATIONS, TxnCodec::compare),
+        in.list("operations", Limits.MAX_WIDE_OPERATIONS, next -> step(next, depth)),
+        in.list("operations", Limits.MAX_WIDE_OPERATIONS, next -> step(next, depth)));
   }
 
   private static ByteWriter write(Compare compare, ByteWriter out) {

@@ -21,8 +21,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class OperationCodecTest {
-  /** A transaction that claims 129 steps; one with an unknown kind of comparison. */
-  private static final String TOO_MANY_STEPS = "04 07 03 02 00 81 01";
+  /** A transaction that claims 2,049 steps; one with an unknown kind of comparison. */
+  private static final String TOO_MANY_STEPS = "04 07 03 02 00 81 10";
 
   private static final String NO_FIELD = "04 07 03 02 01 0a 00 01 61 01 00 00";
 

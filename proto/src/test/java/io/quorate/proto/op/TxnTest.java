@@ -79,13 +79,25 @@ class TxnTest {
 
   @Test
   void moreOperationsThanTheLimitAreRefused() {
-    List<TxnStep> most = Collections.nCopies(Limits.MAX_TXN_OPERATIONS, put("a"));
-    List<TxnStep> tooMany = Collections.nCopies(Limits.MAX_TXN_OPERATIONS + 1, put("a"));
+    List<TxnStep> most = Collections.nCopies(Limits.MAX_WIDE_OPERATIONS, put("a"));
+    List<TxnStep> tooMany = Collections.nCopies(Limits.MAX_WIDE_OPERATIONS + 1, put("a"));
     assertThat(new Txn(List.of(), most, most).writes()).isTrue();
     assertThatThrownBy(() -> new Txn(List.of(), List.of(), tooMany))
         .isInstanceOfSatisfying(
             QuorateException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_MANY_OPERATIONS));
+  }
+
+  @Test
+  void onlyPutsAndDeletionsAfterCheapComparisonsMayBeWide() {
+    List<TxnStep> puts = Collections.nCopies(Limits.MAX_TXN_OPERATIONS + 1, put("a"));
+    List<Compare> values =
+        Collections.nCopies(2, new Compare.OfValue(new byte[1], Relation.EQUAL, new byte[1]));
+
+    assertThat(new Txn(List.of(), puts, List.of())).matches(Txn::isWide).matches(Txn::isPlainWrite);
+    assertThat(new Txn(List.of(), puts.subList(1, puts.size()), List.of()).isWide()).isFalse();
+    assertThat(new Txn(values, puts, List.of()).isPlainWrite()).isFalse();
+    assertThat(new Txn(List.of(), puts, puts).isPlainWrite()).isFalse();
   }
 
   @Test

@@ -148,14 +148,14 @@ public final class Outcomes {
                 in.varint(),
                 StepResults.read(in),
                 in.varint(),
-                in.list("revisions", Limits.MAX_TXN_OPERATIONS, ByteReader::varint));
+                in.list("revisions", Limits.MAX_WIDE_OPERATIONS, ByteReader::varint));
         WriteFrames.requireExtension(committed.transactionId() != 0, "a transaction's id");
         yield committed;
       }
       case STEP_REFUSED ->
           new Outcome.StepRefused(
               in.flag(),
-              in.boundedVarint("step", Limits.MAX_TXN_OPERATIONS - 1),
+              in.boundedVarint("step", Limits.MAX_WIDE_OPERATIONS - 1),
               ErrorCode.ofId(in.u8()));
       case LEASED -> new Outcome.Leased(in.varint(), in.varint());
       case REVISED -> new Outcome.Revised(in.varint());

@@ -32,7 +32,7 @@ final class StepResults {
     if (depth > Limits.MAX_TXN_DEPTH) {
       throw new MalformedException("results are nested too deeply");
     }
-    return in.list("results of steps", Limits.MAX_TXN_OPERATIONS, next -> result(next, depth));
+    return in.list("results of steps", Limits.MAX_WIDE_OPERATIONS, next -> result(next, depth));
   }
 
   private static ByteWriter write(StepResult result, ByteWriter out) {

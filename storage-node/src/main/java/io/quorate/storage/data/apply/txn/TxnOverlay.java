@@ -182,7 +182,10 @@ final class TxnOverlay {
     return StoreKeys.endOf(operation.tenantId(), shard, end);
   }
 
-  /** Bounds nested transactions and large deletions. The number of all other steps is small. */
+  /**
+   * Bounds nested and wide transactions, and large deletions. The number of all other steps is
+   * small.
+   */
   void requireFewLoadedBytes() throws StepRejected {
     if (loadedBytes > Limits.MAX_TXN_LOADED_BYTES) {
       throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);

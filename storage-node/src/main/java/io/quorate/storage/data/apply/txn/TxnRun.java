@@ -107,6 +107,7 @@ final class TxnRun {
 
   private boolean holdAll(Txn txn) throws StepRejected {
     for (Compare compare : txn.compares()) {
+      requireFewLoadedBytes(txn);
       if (!reads.holds(compare)) {
         return false;
       }
@@ -116,7 +117,14 @@ final class TxnRun {
 
   private void run(List<TxnStep> steps, List<StepResult> results) throws StepRejected {
     for (TxnStep step : steps) {
+      requireFewLoadedBytes(operation.txn());
       results.add(result(step));
+    }
+  }
+
+  private void requireFewLoadedBytes(Txn txn) throws StepRejected {
+    if (txn.isWide()) {
+      overlay.requireFewLoadedBytes();
     }
   }
 
