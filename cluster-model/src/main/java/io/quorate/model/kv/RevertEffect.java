@@ -38,8 +38,10 @@ public enum RevertEffect {
   public static RevertEffect of(
       @Nullable Entry earlier, @Nullable Entry current, boolean onlyDeleted) {
     if (isLock(earlier)
-        || isLock(current)
-        || (current != null && (onlyDeleted || isSame(earlier, current)))) {
+        || (current != null
+            && (onlyDeleted
+                || mayHoldLock(current.key(), current.end().leaseId())
+                || isSame(earlier, current)))) {
       return NONE;
     } else if (earlier != null && isPlaceholder(earlier)) {
       return SKIP;
@@ -49,15 +51,18 @@ public enum RevertEffect {
     return current == null ? UNDELETE : OVERWRITE;
   }
 
+  /** A key of etcd's recipes that has a value may as well register a service, so it can return. */
   private static boolean isLock(@Nullable Entry entry) {
-    return entry != null && isLock(entry.key(), entry.end().leaseId());
+    return entry != null
+        && mayHoldLock(entry.key(), entry.end().leaseId())
+        && (QueueName.isPlace(entry.key()) || entry.value().length == 0);
   }
 
   /**
-   * Whether a key is a place in the queue of a lock or an election, also of etcd's recipes, which
-   * end it with the lease's id. No job writes or deletes one, or a lock could have two holders.
+   * Whether a key may be a place in the queue of a lock or an election, also of etcd's recipes,
+   * which end it with the lease's id. No job deletes one, or a lock could have two holders.
    */
-  public static boolean isLock(byte[] key, long leaseId) {
+  public static boolean mayHoldLock(byte[] key, long leaseId) {
     return leaseId != 0
         && (QueueName.isPlace(key)
             || new String(key, ISO_8859_1).endsWith("/" + Long.toHexString(leaseId)));

@@ -205,7 +205,7 @@ final class NewTenantRestore {
       add(place, KeptRow.read(key).restored().name(), version, condition);
     } else if (version.leaseId() == 0 || reader.isGone(version)) {
       add(place, key, version, condition);
-    } else if (!RevertEffect.isLock(key, version.leaseId())
+    } else if (!RevertEffect.mayHoldLock(key, version.leaseId())
         && leases.has(storeKey, place, version.leaseId())) {
       leases.grant(storeKey, place, version.leaseId());
       add(place, key, version, condition);
