@@ -46,7 +46,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 
 /**
  * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and a
@@ -148,12 +147,21 @@ public final class Reverts implements JobKind {
   /** The job of the first attempt of a request, which a retry must not repeat. */
   private static Optional<JobRecord> endedDeletion(RevertScope scope, CatalogTransaction catalog) {
     long lastId = catalog.getBytes(CatalogKeys.LAST_JOB_ID).map(CatalogNumbers::read).orElse(0L);
-    return LongStream.iterate(lastId, id -> id > Math.max(0, lastId - Jobs.KEPT_JOBS), id -> id - 1)
-        .mapToObj(id -> catalog.get(CatalogKeys.endedJob(id), JobRecord.parser()))
-        .flatMap(Optional::stream)
-        .takeWhile(job -> catalog.nowMs() - job.getStartedAtMs() < DEDUPLICATION_MS)
-        .filter(job -> job.getRevert().getCommitting() && job.getRevert().getScope().equals(scope))
-        .findFirst();
+    for (long id = lastId; id > Math.max(0, lastId - Jobs.KEPT_JOBS); id--) {
+      JobRecord job = catalog.get(CatalogKeys.endedJob(id), JobRecord.parser()).orElse(null);
+      if (job == null) {
+        continue;
+      } else if (catalog.nowMs() - job.getStartedAtMs() >= DEDUPLICATION_MS) {
+        return Optional.empty();
+      } else if (job.getRevert().getCommitting() && job.getRevert().getScope().equals(scope)) {
+        return Optional.of(job);
+      }
+    }
+    if (lastId > Jobs.KEPT_JOBS) {
+      throw ErrorCode.OUTCOME_UNKNOWN.error(
+          "the cluster has run too many jobs lately to tell whether it has applied this deletion before; check the keys, and retry later or with --online");
+    }
+    return Optional.empty();
   }
 
   private static RevertWork work(
