@@ -278,7 +278,7 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
         target ? { ...members, target } : null,
       show: restorePlan,
     },
-    effect: `The keys return to their state in ${backup}, ${saved.group ? 'while reads and writes continue' : 'in one step while the tenant is paused'}. They are backed up first, so you can undo this.`,
+    effect: `The keys return to their state in ${backup}, in one step while ${saved.group ? 'their tenants are' : 'the tenant is'} paused. They are backed up first, so you can undo this.`,
     word: ({ target = only }) => target || 'the tenant',
     fields: [
       ...(only ? [] : [scopeField('Tenant', 'target', tenantsOf(saved))]),
@@ -286,7 +286,7 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
         PREFIX,
         ...laterTime(isArchived),
         ...SELECTION_FIELDS,
-        ...(saved.group ? [] : PAUSE_FIELDS),
+        ...PAUSE_FIELDS,
         priorityField(owned),
       ]),
     ],

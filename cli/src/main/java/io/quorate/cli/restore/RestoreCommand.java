@@ -258,7 +258,7 @@ public final class RestoreCommand extends CommandGroup {
         "The current keys are backed up first, and the command that undoes this is printed. Then keys that",
         "differ are written, and those that the backup lacks are deleted, in one step while the",
         "tenant is paused. Locks are not changed. Exit code 6: the restore has failed, or had to skip",
-        "keys. A group's backup is restored key by key, wherever its shards are now."
+        "keys. A group's backup pauses all its tenants, wherever their shards are now."
       },
       footer = {
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme",

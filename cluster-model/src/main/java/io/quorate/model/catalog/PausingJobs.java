@@ -14,9 +14,14 @@ public final class PausingJobs {
     return running.stream()
         .filter(job ->
             (job.getRevert().getScope().getTenantId() == tenantId && job.getRevert().getPauses())
-                || (job.getOverwrite().getTenant().getTenantId() == tenantId
-                    && isPausing(job.getOverwrite())))
+                || (isPausing(job.getOverwrite()) && restores(job.getOverwrite(), tenantId)))
         .findFirst();
+  }
+
+  private static boolean restores(BackupWork work, int tenantId) {
+    return work.getTenant().getTenantId() == tenantId
+        || work.getScope().getRangesList().stream()
+            .anyMatch(range -> range.getTenantId() == tenantId);
   }
 
   /** Whether a restore in place has reached its pause. */

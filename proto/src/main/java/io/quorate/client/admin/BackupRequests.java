@@ -431,7 +431,7 @@ public interface BackupRequests {
       description =
           "The current keys are backed up first, as the job's `saved_as`. Then keys that"
               + " differ are written and keys not in the backup are deleted, in one step while the"
-              + " tenant is paused. A group's backup is restored key by key."
+              + " tenant is paused. A group's backup pauses all its tenants."
               + " Locks are not changed. Works only in the cluster"
               + " that created the backup.",
       status = 201)

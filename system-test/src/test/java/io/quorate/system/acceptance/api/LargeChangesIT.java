@@ -17,6 +17,7 @@ import io.quorate.client.TransactionResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchRequest;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
+import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
 import io.quorate.client.admin.BackupRequests.DeleteBackup;
 import io.quorate.client.admin.BackupRequests.ListBackups;
 import io.quorate.client.admin.BackupRequests.RestoreInPlace;
@@ -26,6 +27,7 @@ import io.quorate.client.admin.RevertRequests.StartRevert;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.Json;
@@ -33,16 +35,24 @@ import io.quorate.system.move.Moves;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -54,27 +64,28 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Restores in place, reverts and large deletions of a tenant in three groups, with kills and
- * cancellations. Transactions, scans and atomic watches must see all keys with one value, or none.
+ * Restores in place, reverts, pushes and large deletions of a tenant in three groups, with kills
+ * and cancellations. Transactions, scans and atomic watches must see all keys with one value, or
+ * none, and another tenant must get no error. {@code -Dlarge.keys=N} sets the number of keys.
  */
 @SlowTest
 @Tag(Suite.BACKUP)
 final class LargeChangesIT {
-  private static final int KEYS = Integer.getInteger("large.keys", 3_000);
+  private static final int KEYS =
+      Integer.getInteger("large.keys", Limits.MAX_TXN_RANGE_KEYS + 1_000);
   private static final byte[] PREFIX = "k/".getBytes(UTF_8);
-
-  /** So many of these bytes exceed what one transaction deletes in a group. */
-  private static final int VALUE_BYTES =
-      Math.max(8, (3 * Limits.MAX_TXN_LOADED_BYTES + (4 << 20)) / KEYS);
 
   private static DevCluster cluster;
   private static Moves jobs;
+  private static QuorateClient neighbour;
 
   private final Set<String> mixtures = new ConcurrentSkipListSet<>();
   private final List<Thread> readers = new ArrayList<>();
   private volatile boolean isOver;
+  private int keys = KEYS;
   private String tenant;
   private QuorateClient owner;
 
@@ -83,10 +94,12 @@ final class LargeChangesIT {
     cluster =
         DevCluster.start("large-changes", new DevCluster.Options(3, Map.of()).forBusyMachine());
     jobs = new Moves(cluster.client("system"));
+    neighbour = cluster.client("default");
   }
 
   @AfterAll
   static void stop() {
+    neighbour.close();
     jobs.close();
     cluster.close();
   }
@@ -113,9 +126,9 @@ final class LargeChangesIT {
 
   @Test
   void aRestoreSurvivesAKillAndACancellation() throws Exception {
-    fill('a', 8);
+    fill('a');
     String backup = backUp(tenant);
-    fill('b', 8);
+    fill('b');
     startReaders();
 
     JobInfo cancelled = restore(backup);
@@ -132,10 +145,10 @@ final class LargeChangesIT {
 
   @Test
   void aLargeDeletionAndItsUndoAreOneStepEach() throws Exception {
-    fill('a', VALUE_BYTES);
+    fill('a');
     startReaders();
 
-    assertThat(owner.kv().deletePrefix(PREFIX)).isEqualTo(KEYS);
+    assertThat(owner.kv().deletePrefix(PREFIX)).isEqualTo(keys);
     assertThat(settledState()).isEmpty();
 
     RecentChanges.Item newest =
@@ -145,6 +158,114 @@ final class LargeChangesIT {
     killAndRestart(awaitPause(revert));
     jobs.awaitOk(revert);
     assertThat(settledState()).isEqualTo("a");
+  }
+
+  @Test
+  void aRetryOfALargeDeletionKeepsALaterWrite() throws Exception {
+    fill('a');
+    HttpRequest deletion =
+        HttpRequest.newBuilder(cluster.url().resolve("/v1/kv?prefix=k/&confirm=k/"))
+            .header("Authorization", "Bearer " + owner.auth().accessToken())
+            .header("Idempotency-Key", UUID.randomUUID().toString())
+            .DELETE()
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      String first = http.send(deletion, BodyHandlers.ofString()).body();
+      owner.kv().put(key(0), new byte[1]);
+
+      assertThat(http.send(deletion, BodyHandlers.ofString()).body())
+          .isEqualTo(first)
+          .isEqualTo("{\"deleted\":" + keys + "}");
+    }
+    assertThat(owner.kv().get(key(0))).isPresent();
+  }
+
+  @Test
+  void aPushIsOneTransactionAcrossAKill(@TempDir Path files) throws Exception {
+    keys = Limits.MAX_WIDE_OPERATIONS;
+    fill('a');
+    startReaders();
+    ServerProcess leader = cluster.node(cluster.admin().dataGroups().getFirst().leader());
+
+    push('b', files);
+    assertThat(settledState()).isEqualTo("b");
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<?> pushed = threads.submit(() -> push('c', files));
+      killAndRestart(leader);
+      pushed.get();
+    }
+    assertThat(settledState()).isEqualTo("c");
+  }
+
+  private String push(char letter, Path files) throws IOException {
+    String settings =
+        IntStream.range(0, keys)
+            .mapToObj(i -> String.format(Locale.ROOT, "%07d=%s\n", i, letter))
+            .collect(Collectors.joining());
+    Path file = Files.writeString(files.resolve("k.properties"), settings);
+    return Cli.runInProcess(
+            Map.of(
+                "HOME",
+                files.toString(),
+                "QUORATE_URL",
+                cluster.url().toString(),
+                "QUORATE_TOKEN",
+                owner.auth().accessToken()),
+            new byte[0],
+            List.of("kv", "push", file.toString(), "--prefix", "k/", "--yes", "--timeout", "120"))
+        .orFail()
+        .out();
+  }
+
+  @Test
+  void aGroupsRestoreIsOneStepForEachTenant() throws Exception {
+    String group = jobs.owners(tenant).getFirst();
+    jobs.move(tenant, group);
+    fill('a');
+    String backup = backupOf(jobs.staff().admin().call(new CreateGroupBackup(group, null)));
+    fill('b');
+    // The restore covers the neighbour too.
+    startOwnReaders();
+
+    JobInfo restore =
+        jobs.staff().admin().call(new RestoreInPlace(backup, group, null, null, "low"));
+    killAndRestart(awaitPause(restore));
+    jobs.awaitOk(restore);
+    assertThat(settledState()).isEqualTo("a");
+  }
+
+  /** Prints how long a reader waits. */
+  @Test
+  void eachPauseEndsByItself() throws Exception {
+    fill('a');
+    String backup = backUp(tenant);
+    fill('b');
+
+    measure(
+        "restore",
+        () -> jobs.awaitOk(owner.admin().call(new RestoreInPlace(backup, tenant, null, null))));
+    String before = owner.kv().scan(ScanRequest.prefix(PREFIX)).position();
+    measure("deletion", () -> owner.kv().deletePrefix(PREFIX));
+    assertThat(settledState()).isEmpty();
+    measure(
+        "revert",
+        () -> jobs.awaitOk(owner.admin().call(new StartRevert(PREFIX, null, before, false)).job()));
+    assertThat(settledState()).isEqualTo("a");
+  }
+
+  private void measure(String name, Callable<?> change) throws Exception {
+    long longestNanos = 0;
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<?> changed = threads.submit(change);
+      while (!changed.isDone()) {
+        long startNanos = System.nanoTime();
+        var _ = owner.kv().get(key(0));
+        longestNanos = Math.max(longestNanos, System.nanoTime() - startNanos);
+      }
+      changed.get();
+    }
+    System.out.printf(
+        Locale.ROOT, "%s of %,d keys: a get waited %,d ms%n", name, keys, longestNanos / 1_000_000);
   }
 
   @Test
@@ -171,11 +292,11 @@ final class LargeChangesIT {
     return String.format(Locale.ROOT, "k/%07d", number).getBytes(UTF_8);
   }
 
-  private void fill(char letter, int bytes) {
-    byte[] value = String.valueOf(letter).repeat(bytes).getBytes(UTF_8);
-    for (int next = 0; next < KEYS; ) {
+  private void fill(char letter) {
+    byte[] value = String.valueOf(letter).repeat(8).getBytes(UTF_8);
+    for (int next = 0; next < keys; ) {
       BulkWrite write = new BulkWrite();
-      while (next < KEYS && write.hasRoomFor(key(next), value)) {
+      while (next < keys && write.hasRoomFor(key(next), value)) {
         write.put(key(next++), value);
       }
       owner.kv().bulk(write);
@@ -188,14 +309,16 @@ final class LargeChangesIT {
     for (Thread reader : readers) {
       reader.join();
     }
-    fill('b', 8);
+    fill('b');
     startReaders();
   }
 
   private static String backUp(String of) throws InterruptedException {
-    return jobs.awaitOk(jobs.staff().admin().call(new CreateBackup(of)))
-        .target()
-        .substring("backup/".length());
+    return backupOf(jobs.staff().admin().call(new CreateBackup(of)));
+  }
+
+  private static String backupOf(JobInfo job) throws InterruptedException {
+    return jobs.awaitOk(job).target().substring("backup/".length());
   }
 
   private JobInfo restore(String backup) {
@@ -228,7 +351,23 @@ final class LargeChangesIT {
     return Await.value("the tenant is served", Await.PATIENCE, this::scan);
   }
 
+  private void serveNeighbour() {
+    for (int i = 0; !isOver; i++) {
+      try {
+        neighbour.kv().put(key(i % 100), new byte[1]);
+        var _ = neighbour.kv().get(key(i % 100)).orElseThrow();
+      } catch (QuorateException | NoSuchElementException e) {
+        mixtures.add("another tenant: " + e);
+      }
+    }
+  }
+
   private void startReaders() {
+    startOwnReaders();
+    readers.add(Thread.ofPlatform().start(this::serveNeighbour));
+  }
+
+  private void startOwnReaders() {
     isOver = false;
     for (Supplier<String> read :
         List.<Supplier<String>>of(this::scan, this::transact, this::watch)) {
@@ -263,17 +402,17 @@ final class LargeChangesIT {
   }
 
   private String scan() {
-    int count = Math.min(KEYS, 100);
+    int count = Math.min(keys, 100);
     return state(
         "scan",
-        owner.kv().scan(ScanRequest.range(key(KEYS - count), key(KEYS)).withPageSize(40)).stream()
+        owner.kv().scan(ScanRequest.range(key(keys - count), key(keys)).withPageSize(40)).stream()
             .toList(),
         count);
   }
 
   private String transact() {
     Operations gets = Transaction.always();
-    IntStream.range(0, 30).forEach(i -> gets.get(key(i * (KEYS / 30))));
+    IntStream.range(0, 30).forEach(i -> gets.get(key(i * (keys / 30))));
     TransactionResult result = owner.kv().commit(gets.build());
     return state(
         "transaction",
@@ -286,7 +425,7 @@ final class LargeChangesIT {
       while (!isOver) {
         int changes =
             watch.next(Duration.ofMillis(200)).map(event -> event.changes().size()).orElse(0);
-        if (changes != 0 && changes != KEYS) {
+        if (changes != 0 && changes != keys) {
           return "watch: an event with " + changes + " changes";
         }
       }

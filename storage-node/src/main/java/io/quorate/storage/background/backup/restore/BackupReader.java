@@ -25,6 +25,7 @@ import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -95,13 +96,18 @@ public final class BackupReader {
       return;
     }
     batch.recordAs(job, catalog);
-    JobPause pause = new JobPause(group, work.getTenant().getTenantId(), job.getJobId());
+    List<JobPause> pauses =
+        targets
+            .routes()
+            .map(route -> new JobPause(group, route.getTenantId(), job.getJobId()))
+            .distinct()
+            .toList();
     if (work.getPauses()) {
-      batch.writeWithin(pause, catalog);
+      batch.writeWithin(pauses, catalog);
     }
     store.run(() -> inPlace.run(targets.ranges(), FormatLevel.UNDO.isActiveIn(catalog)));
     if (work.getPauses()) {
-      pause.outlast(work.getLeastPauseMs(), cancelled);
+      pauses.forEach(pause -> pause.outlast(work.getLeastPauseMs(), cancelled));
     } else {
       compact(targets.etcdTenants(catalog).filter(this::isTracked));
     }

@@ -126,12 +126,7 @@ final class InPlaceRestore {
     WindowedChanges changes = changes();
     try (StateView view = reader.group.confirmedView()) {
       requireSavedState(view, ranges);
-      PausePlan plan =
-          new PausePlan(
-              reader.group,
-              view,
-              reader.work.getTenant().getTenantId(),
-              reader.work.getControllersStopped());
+      PausePlan plan = new PausePlan(reader.group, view, reader.work.getControllersStopped());
       compare(
           view,
           savedRevision,

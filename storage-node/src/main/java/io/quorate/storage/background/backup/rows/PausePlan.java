@@ -5,6 +5,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.Version;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Checks a group's share of a revert or a restore in place before the job pauses its tenant, so
@@ -17,18 +19,18 @@ public final class PausePlan {
   private static final int ROW_BYTES = 100;
 
   private final Group group;
-  private final ControllerFence controllers;
-  private final boolean fencesControllers;
+  private final StateView view;
+  private final boolean areControllersStopped;
+  private final Map<Integer, ControllerFence> controllers = new HashMap<>();
   private long bytes;
 
   /**
    * @param areControllersStopped as the user has confirmed
    */
-  public PausePlan(Group group, StateView view, int tenantId, boolean areControllersStopped) {
+  public PausePlan(Group group, StateView view, boolean areControllersStopped) {
     this.group = group;
-    this.controllers = new ControllerFence(view, tenantId);
-    this.fencesControllers =
-        !areControllersStopped && group.machine().tenantRevision(tenantId).isTracked();
+    this.view = view;
+    this.areControllersStopped = areControllersStopped;
   }
 
   public void add(KeyDifference key) {
@@ -38,11 +40,13 @@ public final class PausePlan {
     bytes += ROW_BYTES + key.bytes();
     Version wanted = key.wanted();
     Version replaced = key.replaced();
-    if (fencesControllers
+    int tenantId = key.shard().tenantId();
+    if (!areControllersStopped
+        && group.machine().tenantRevision(tenantId).isTracked()
         && wanted != null
         && wanted.leaseId() == 0
         && (replaced == null || replaced.createRevision() != wanted.createRevision())) {
-      controllers.returns(key.key());
+      controllers.computeIfAbsent(tenantId, id -> new ControllerFence(view, id)).returns(key.key());
     }
   }
 
@@ -54,7 +58,10 @@ public final class PausePlan {
    */
   public long check(int groups) {
     requireSpace(group, bytes * groups);
-    return controllers.leastPauseMs(group.clock().wallMs());
+    return controllers.values().stream()
+        .mapToLong(fence -> fence.leastPauseMs(group.clock().wallMs()))
+        .max()
+        .orElse(0);
   }
 
   /** Fails unless every replica can store the changes of so many bytes, and their rollback. */

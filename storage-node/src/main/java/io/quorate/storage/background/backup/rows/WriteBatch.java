@@ -26,9 +26,11 @@ import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -122,13 +124,11 @@ public final class WriteBatch {
   private final Deque<Batch> waiting = new ArrayDeque<>();
   private int waitingBytes;
 
-  /**
-   * Begins the pause that the writes wait for, and returns its token; null if they need not wait.
-   */
-  private @Nullable LongSupplier beginPause;
+  /** Begins the pauses that the writes wait for; null if they need not wait. */
+  private @Nullable Runnable beginPause;
 
-  /** The token of the pause within which the keys are written; 0 if there is none. */
-  private long token;
+  /** By tenant, the tokens of the pauses within which the keys are written. */
+  private final Map<Integer, Long> tokens = new HashMap<>();
 
   private boolean isCopy;
 
@@ -164,11 +164,14 @@ public final class WriteBatch {
   }
 
   /**
-   * Makes the writes those of a pause, which begins as late as memory allows, and at the first
-   * {@link #flush} at the latest. To be called before the first write.
+   * Makes the writes those of pauses, which begin as late as memory allows, and at the first {@link
+   * #flush} at the latest. To be called before the first write.
    */
-  public void writeWithin(JobPause pause, CatalogView catalog) {
-    beginPause = () -> pause.begin(catalog.getRevision(), cancelled);
+  public void writeWithin(List<JobPause> pauses, CatalogView catalog) {
+    beginPause =
+        () ->
+            pauses.forEach(pause ->
+                tokens.put(pause.tenantId(), pause.begin(catalog.getRevision(), cancelled)));
   }
 
   /** Makes the writes those of a pause's rollback. To be called before the first write. */
@@ -176,7 +179,7 @@ public final class WriteBatch {
     WriteContext context =
         WriteContext.change(new Author(ROLLBACK_AUTHOR, "", pause.jobId()), VersionRules.NONE);
     contexts = tenantId -> context;
-    token = pause.token();
+    tokens.put(pause.tenantId(), pause.token());
   }
 
   /** The context of a job's changes, by tenant. */
@@ -380,12 +383,14 @@ public final class WriteBatch {
   private void sendWaiting() {
     if (beginPause != null) {
       BackupStore.throwIfCancelled(cancelled);
-      token = beginPause.getAsLong();
+      beginPause.run();
       beginPause = null;
     }
     while (!waiting.isEmpty()) {
       Batch next = waiting.removeFirst();
-      window.send(token == 0 ? next.writes() : withToken(next.writes()), next.bytes());
+      window.send(
+          tokens.isEmpty() ? next.writes() : next.writes().stream().map(this::withToken).toList(),
+          next.bytes());
       if (throttle.isGivingWay()) {
         window.drain();
       }
@@ -394,10 +399,9 @@ public final class WriteBatch {
     waitingBytes = 0;
   }
 
-  private List<Command.Data> withToken(List<Command.Data> writes) {
-    return writes.stream()
-        .map(write -> new Command.Data(write.operation().withEpoch(token), write.context()))
-        .toList();
+  private Command.Data withToken(Command.Data write) {
+    long token = Objects.requireNonNull(tokens.get(write.operation().tenantId()));
+    return new Command.Data(write.operation().withEpoch(token), write.context());
   }
 
   private void send() {

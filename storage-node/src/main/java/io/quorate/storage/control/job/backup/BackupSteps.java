@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CopyProgress;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.model.backup.ShardScopes;
 import io.quorate.model.catalog.BackupWorks;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.JobPriorities;
@@ -13,6 +14,7 @@ import io.quorate.model.catalog.PausingJobs;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.rows.JobPause;
+import io.quorate.storage.background.backup.rows.RoutedRows;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.control.job.step.StepRunner;
 import io.quorate.storage.data.group.Group;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** Runs the steps of backups and restores, one at a time, except those of paused tenants. */
 public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> {
@@ -125,7 +128,7 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
     @Override
     protected Optional<BackupStep> attempt(BooleanSupplier cancelled) {
       if (emptyResult.getCommitting()) {
-        pause().commit(job);
+        pauses().forEach(pause -> pause.commit(job));
         return Optional.of(emptyResult);
       }
       if (nanoTime.getAsLong() - startedNanos < ARCHIVE_WAIT_NANOS
@@ -143,8 +146,16 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
       return PausingJobs.isPausing(BackupWorks.current(job));
     }
 
-    private JobPause pause() {
-      return new JobPause(group, job.getOverwrite().getTenant().getTenantId(), job.getJobId());
+    /** The pauses of the restored tenants that this group has. */
+    private Stream<JobPause> pauses() {
+      BackupWork work = job.getOverwrite();
+      return (work.hasScope()
+              ? ShardScopes.routes(view, work.getScope())
+              : RoutedRows.routes(work.getTenant(), groupId, view))
+          .stream()
+              .filter(route -> route.getGroupId().equals(groupId))
+              .map(route -> new JobPause(group, route.getTenantId(), job.getJobId()))
+              .distinct();
     }
 
     @Override

@@ -173,7 +173,8 @@ final class Backups {
                 .setSource(tenant.getName())
                 .setUntilMs(request.getUntilMs())
                 .setPrefix(request.getPrefix()));
-    if (PauseRule.pauses(tenant, false, request.getOnline(), catalog)) {
+    if ((group.isEmpty() || request.hasScope())
+        && PauseRule.pauses(tenant, false, request.getOnline(), catalog)) {
       job.getOverwriteBuilder()
           .setPauses(true)
           .setPlanning(true)

@@ -104,7 +104,7 @@ final class GroupDeletion {
     if (pause.isActive()) {
       WriteBatch batch = new WriteBatch(group, throttle, cancelled, System::nanoTime);
       batch.recordAs(job, catalog);
-      batch.writeWithin(pause, catalog);
+      batch.writeWithin(List.of(pause), catalog);
       shards()
           .forEach(
               shard -> batch.deleteRange(new Destination(pause.tenantId(), shard, 0), start, end));

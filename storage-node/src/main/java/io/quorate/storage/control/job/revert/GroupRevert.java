@@ -88,7 +88,7 @@ public final class GroupRevert {
     this.batch = new WriteBatch(group, throttle, cancelled, System::nanoTime);
     batch.recordAs(job, catalog);
     if (RevertWorks.writesInPause(job.getRevert())) {
-      batch.writeWithin(new JobPause(group, scope.getTenantId(), jobId), catalog);
+      batch.writeWithin(List.of(new JobPause(group, scope.getTenantId(), jobId)), catalog);
     }
   }
 
@@ -112,8 +112,7 @@ public final class GroupRevert {
    */
   public RevertCounts.Builder plan() {
     try (StateView view = group.confirmedView()) {
-      PausePlan pause =
-          new PausePlan(group, view, scope.getTenantId(), scope.getControllersStopped());
+      PausePlan pause = new PausePlan(group, view, scope.getControllersStopped());
       RevertCounts.Builder counts = plan(view, pause);
       return counts.setLeastPauseMs(scope.getOnline() ? 0 : pause.check(current.groups().size()));
     }

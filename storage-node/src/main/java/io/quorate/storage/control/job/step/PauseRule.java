@@ -19,7 +19,6 @@ public final class PauseRule {
   public static boolean pauses(
       TenantRecord tenant, boolean isTracked, boolean isOnline, CatalogTransaction catalog) {
     return !isOnline
-        && tenant.getShards() > 0
         && (FormatLevels.isActive(FormatLevel.SAFE_DEFAULTS, catalog)
             || (isTracked
                 && EtcdTenants.isServed(tenant)

@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
-  private static final int PAUSE_THREADS = 8;
 
   protected final LongSupplier nanoTime;
   protected final HistoryNeeds needs;
@@ -51,7 +50,7 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   // Each step has at most one attempt in the queue.
   private final ExecutorService threads;
 
-  /** For the steps whose jobs have paused a tenant, which must not wait for others' copies. */
+  /** One for each step whose job has paused a tenant. The limits of running jobs bound them. */
   private final ExecutorService pauseThreads;
 
   private volatile Runnable reportNow = () -> {};
@@ -150,8 +149,7 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
       LongSupplier nanoTime) {
     this.threads = Executors.newFixedThreadPool(threadCount, new DefaultThreadFactory(name, true));
     this.pauseThreads =
-        Executors.newFixedThreadPool(
-            PAUSE_THREADS, new DefaultThreadFactory(name + "-paused", true));
+        Executors.newCachedThreadPool(new DefaultThreadFactory(name + "-paused", true));
     this.needs = needs;
     this.stopping = stopping;
     this.nanoTime = nanoTime;

@@ -238,7 +238,12 @@ final class GroupBackupJobsTest {
   private JobRecord restoreFirstShards(List<TenantRecord> tenants) {
     CatalogChange.Builder restore = CatalogChange.newBuilder();
     ShardScope.Builder scope =
-        restore.getRestoreInPlaceBuilder().setBackupId("b").setGroup("g9").getScopeBuilder();
+        restore
+            .getRestoreInPlaceBuilder()
+            .setBackupId("b")
+            .setGroup("g9")
+            .setOnline(true)
+            .getScopeBuilder();
     tenants.forEach(tenant -> scope.addRangesBuilder().setTenantId(tenant.getTenantId()));
     return change(restore).getJob();
   }
