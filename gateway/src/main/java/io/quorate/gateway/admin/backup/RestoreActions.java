@@ -181,6 +181,13 @@ public record RestoreActions(
           restore
               .mergeFrom(RestoreRequests.cluster(backup).build())
               .setUntilMs(untilMs(clusterTime(call.request().at(), backup)));
+          if (chosen == null
+              && replaces == null
+              && backup.upload() != null
+              && !backup.upload().authentic()) {
+            // Anyone can make up the origin of such a file, so no cluster is stopped unasked.
+            restore.clearTakeover();
+          }
           return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
         });
   }
