@@ -61,32 +61,36 @@ public final class ExportDefinitionsCommand extends GatewayCommand {
     file.put(
         "tenants",
         exported.stream().map(name -> admin.call(new GetDefinition(name)).definition()).toList());
+    List<String> blocks = List.of();
     if (isAll) {
       List<IssuerInfo> issuers = admin.issuers();
       file.put("issuers", issuers.stream().map(issuer -> definition(issuer, exported)).toList());
-      issuers.stream()
-          .flatMap(issuer -> issuer.grants().stream().map(IssuerInfo.Grant::tenant))
-          .distinct()
-          .filter(exported::contains)
-          .forEach(tenant -> warnOfBlocks(client, tenant));
+      blocks =
+          issuers.stream()
+              .flatMap(issuer -> issuer.grants().stream().map(IssuerInfo.Grant::tenant))
+              .distinct()
+              .filter(exported::contains)
+              .flatMap(tenant -> blocks(client, tenant))
+              .toList();
     }
     JsonNode tree = DefinitionText.tree(file);
     shell.out().print(json ? tree.toPrettyString() + "\n" : Yaml.document(tree));
-    return ExitCode.OK;
+    blocks.forEach(shell::say);
+    return blocks.isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   /** The file has the grants, which would give these users their rights in another cluster. */
-  private void warnOfBlocks(QuorateClient client, String tenant) {
+  private static Stream<String> blocks(QuorateClient client, String tenant) {
     List<String> blocked =
         client.identities(tenant).users().stream()
             .map(UserInfo::username)
             .filter(ExternalAccess::isUser)
             .toList();
-    if (!blocked.isEmpty()) {
-      shell.say(
-          "warning: the export lacks the blocks of tenant %s; where you apply it, disable %s again"
-              .formatted(tenant, String.join(", ", blocked)));
-    }
+    return blocked.isEmpty()
+        ? Stream.of()
+        : Stream.of(
+            "error: the export lacks the blocks of tenant %s; where you apply it, disable %s again"
+                .formatted(tenant, String.join(", ", blocked)));
   }
 
   private static IssuerDefinition definition(IssuerInfo issuer, Set<String> tenants) {

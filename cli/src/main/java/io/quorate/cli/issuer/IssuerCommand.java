@@ -63,8 +63,8 @@ public final class IssuerCommand extends CommandGroup {
     @Option(
         names = "--username-claim",
         paramLabel = "CLAIM",
-        description = "The claim with the user name (default: ${DEFAULT-VALUE}).")
-    String usernameClaim = "sub";
+        description = "The claim with the user name (default: the present one, or sub).")
+    @Nullable String usernameClaim;
 
     @Option(
         names = "--grant",
@@ -247,6 +247,7 @@ public final class IssuerCommand extends CommandGroup {
       @Mixin Definition definition) {
     Admin admin = options.admin();
     print(options, ConditionalUpdate.retried(() -> replace(admin, name, definition)));
+    options.awaitRevocation();
   }
 
   /** The condition makes the warnings cover what other requests have just added. */

@@ -75,14 +75,16 @@ public record IssuerActions(CatalogSource catalogs, CatalogClient client, Issuer
     return call.submit(client, change).map(changed -> info(changed.getIssuer()));
   }
 
-  private static IssuerRecord.Builder issuer(PutIssuer request) {
+  private IssuerRecord.Builder issuer(PutIssuer request) {
+    // The leader fills an empty claim in.
+    String omitted = FormatLevel.SAFE_DEFAULTS.isActiveIn(catalogs.current()) ? "" : "sub";
     return IssuerRecord.newBuilder()
         .setName(request.issuer())
         .setUrl(request.url())
         .setAudience(request.audience())
         .setSingleSignOn(request.singleSignOn())
         .addAllScopes(request.scopes())
-        .setUsernameClaim(Objects.requireNonNullElse(request.usernameClaim(), "sub"))
+        .setUsernameClaim(Objects.requireNonNullElse(request.usernameClaim(), omitted))
         .addAllGrants(records(request.grants()));
   }
 

@@ -162,7 +162,9 @@ final class ApplyRightsIT {
         .orFail();
     var _ = client.identities("blocking").setDisabled("idp:ada", true);
 
-    assertThat(staff.runInProcess("export").orFail().err()).contains("blocking", "idp:ada");
+    Command.Ended exported = staff.runInProcess("export");
+    assertThat(exported.err()).contains("blocking", "idp:ada");
+    assertThat(exported.exitCode()).isEqualTo(6);
   }
 
   @Test

@@ -43,6 +43,10 @@ public final class Issuers {
     Optional<IssuerRecord> current =
         catalog.get(CatalogKeys.issuer(wanted.getName()), IssuerRecord.parser());
     IssuerRecord.Builder next = wanted.toBuilder().clearGrants();
+    if (wanted.getUsernameClaim().isEmpty()) {
+      // Another claim would give blocked users other names.
+      next.setUsernameClaim(current.map(IssuerRecord::getUsernameClaim).orElse("sub"));
+    }
     wanted.getGrantsList().forEach(grant -> next.addGrants(IssuerGrants.bound(grant, catalog)));
     next.setCreatedAtMs(current.map(IssuerRecord::getCreatedAtMs).orElse(catalog.nowMs()));
     return replace(change, current, next.build(), catalog);
