@@ -3,12 +3,14 @@ package io.quorate.cli.bulk;
 import com.google.protobuf.ByteString;
 import io.quorate.cli.CliException;
 import io.quorate.etcd.v3.KeyValue;
+import io.quorate.etcd.v3.StoredLease;
 import io.quorate.proto.admin.BackupEnvelope;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.etcd.EtcdSnapshotReader;
 import io.quorate.proto.etcd.EtcdUpload;
 import io.quorate.proto.etcd.InvalidSnapshotException;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Limits;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -68,17 +70,27 @@ public final class SortedSnapshot {
   }
 
   private void read(EtcdSnapshotReader snapshot) throws IOException {
-    snapshot.forEachLease(lease ->
-        leases.put(
-            lease.getID(), 1_000 * Math.clamp(lease.getTTL(), 1, Limits.MAX_TTL_MS / 1_000)));
-    // A restore skips and names the keys of a lease that it can't grant.
-    leases.headMap(1L).clear();
+    snapshot.forEachLease(this::add);
     snapshot.forEachVersion((version, isDeletion) -> {
       if (!keys.containsKey(version.getKey())) {
         keys.put(version.getKey(), isDeletion ? DELETED : save(version));
       }
     });
     keys.values().removeIf(DELETED::equals);
+  }
+
+  private void add(StoredLease lease) {
+    long seconds = Math.clamp(lease.getTTL(), 1, Limits.MAX_TTL_MS / 1_000);
+    if (leases.put(leaseId(lease.getID()), 1_000 * seconds) != null) {
+      throw CliException.error(
+          "two leases of the snapshot would get the id "
+              + Long.toHexString(leaseId(lease.getID())));
+    }
+  }
+
+  /** The id under which etcd's API finds a lease that a client has kept. */
+  private static long leaseId(long ofEtcd) {
+    return ofEtcd < 0 ? LeaseIds.anywhere(ofEtcd) : LeaseIds.ofEtcd(ofEtcd);
   }
 
   private Place save(KeyValue version) throws IOException {
@@ -90,7 +102,7 @@ public final class SortedSnapshot {
             version.getModRevision(),
             version.getCreateRevision(),
             version.getVersion(),
-            new Entry.End(Entry.End.NEVER.expiresInMs(), version.getLease())),
+            new Entry.End(Entry.End.NEVER.expiresInMs(), leaseId(version.getLease()))),
         new DataOutputStream(bytes));
     Place place = new Place(entries.position(), bytes.size());
     scratch.append(entries, bytes.toByteArray(), bytes.size());

@@ -3,10 +3,13 @@ package io.quorate.model.kv;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.QueueName;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,8 @@ public enum RevertEffect {
   /** A deadline that is written again moves by the time that the write takes. */
   private static final long SAME_DEADLINE_MS = 5_000;
 
+  private static final Pattern LEASE_SUFFIX = Pattern.compile("/([0-9a-f]{1,16})\\z");
+
   /**
    * Compares two versions of a key, each of which is null if the key was absent.
    *
@@ -37,13 +42,10 @@ public enum RevertEffect {
    */
   public static RevertEffect of(
       @Nullable Entry earlier, @Nullable Entry current, boolean onlyDeleted) {
-    if (isLock(earlier)
-        || (current != null
-            && (onlyDeleted
-                || mayHoldLock(current.key(), current.end().leaseId())
-                || isSame(earlier, current)))) {
+    if ((earlier != null && isLock(earlier))
+        || (current != null && (onlyDeleted || mayHoldLock(current) || isSame(earlier, current)))) {
       return NONE;
-    } else if (earlier != null && isPlaceholder(earlier)) {
+    } else if (earlier != null && (isPlaceholder(earlier) || mayHoldLock(earlier))) {
       return SKIP;
     } else if (earlier == null || earlier.end().expiresInMs() == 0) {
       return current == null ? NONE : DELETE;
@@ -51,21 +53,30 @@ public enum RevertEffect {
     return current == null ? UNDELETE : OVERWRITE;
   }
 
-  /** A key of etcd's recipes that has a value may as well register a service, so it can return. */
-  private static boolean isLock(@Nullable Entry entry) {
-    return entry != null
-        && mayHoldLock(entry.key(), entry.end().leaseId())
-        && (QueueName.isPlace(entry.key()) || entry.value().length == 0);
+  /** A key of etcd's recipes that has a value may as well register a service. */
+  private static boolean isLock(Entry entry) {
+    return mayHoldLock(entry) && (QueueName.isPlace(entry.key()) || entry.value().length == 0);
+  }
+
+  private static boolean mayHoldLock(Entry entry) {
+    return mayHoldLock(entry.key(), entry.end().leaseId());
   }
 
   /**
    * Whether a key may be a place in the queue of a lock or an election, also of etcd's recipes,
-   * which end it with the lease's id. No job deletes one, or a lock could have two holders.
+   * which end it with the lease's id. No job writes or deletes one, or a lock could have two
+   * holders, or one that does not know of it.
    */
   public static boolean mayHoldLock(byte[] key, long leaseId) {
-    return leaseId != 0
-        && (QueueName.isPlace(key)
-            || new String(key, ISO_8859_1).endsWith("/" + Long.toHexString(leaseId)));
+    if (leaseId == 0) {
+      return false;
+    }
+    // A client of a migrated tenant may still use the id that etcd has issued.
+    Matcher suffix = LEASE_SUFFIX.matcher(new String(key, ISO_8859_1));
+    return QueueName.isPlace(key)
+        || (suffix.find()
+            && LeaseIds.anywhere(Long.parseUnsignedLong(suffix.group(1), 16))
+                == LeaseIds.anywhere(leaseId));
   }
 
   /** A purged or unknown version has no value, and an impossible or past deadline. */

@@ -409,7 +409,7 @@ class EtcdSnapshotIT {
 
       try (RestoredEtcd restored = RestoredEtcd.start(RestoredEtcd.servers().get(0), file)) {
         assertSame(keys(restored.client(), false), keys(source, false), all -> all);
-        assertThat(lease(restored.client(), 11).getGrantedTTL()).isEqualTo(60);
+        assertThat(lease(restored.client(), 11).getGrantedTTL()).isEqualTo(7_200);
       }
     }
   }

@@ -144,6 +144,11 @@ public final class SnapshotWriter implements AutoCloseable {
     return rawBytes;
   }
 
+  /** The size of the index, which stays in memory until the end. */
+  public int indexBytes() {
+    return index.size();
+  }
+
   /** The totals of a finished file. */
   public record Summary(long bytes, long rows, long versions) {}
 

@@ -197,10 +197,11 @@ final class InPlaceRestore {
             if (place == null) {
               return;
             }
+            requireLowerRevision(wanted, view);
             if (stored != null) {
               reader.tally.addCurrentKey();
             }
-            RevertEffect effect = effect(key, wanted, stored);
+            RevertEffect effect = effect(view, place, key, wanted, stored);
             if (effect != RevertEffect.NONE
                 && effect != RevertEffect.DELETE
                 && lacksLease(view, storeKey, place, Objects.requireNonNull(wanted))) {
@@ -214,6 +215,17 @@ final class InPlaceRestore {
               sink.accept(new KeyDifference(place, key, effect, next, stored, revision, false));
             }
           });
+    }
+  }
+
+  /** A client that has seen higher revisions would take them for the future, and miss changes. */
+  private void requireLowerRevision(@Nullable Version wanted, StateView view) {
+    if (backup.upload() != null
+        && backup.shards() == 1
+        && wanted != null
+        && wanted.modRevision() > view.position().revision()) {
+      throw ErrorCode.CONFLICT.error(
+          "the backup has higher revisions than the tenant, so it is of another store; run `quorate kv compact --raise` first, or restore it into a new tenant");
     }
   }
 
@@ -259,7 +271,12 @@ final class InPlaceRestore {
   }
 
   /** Compares two versions of a key, each of which is null if its state lacks the key. */
-  private RevertEffect effect(byte[] key, @Nullable Version wanted, @Nullable Version stored) {
+  private RevertEffect effect(
+      StateView view,
+      Destination place,
+      byte[] key,
+      @Nullable Version wanted,
+      @Nullable Version stored) {
     // A backup's deadlines are in Unix time, and the group's in group time.
     Entry current =
         stored == null ? null : stored.entry(key, stored.expires() ? reader.group.nowMs() : 0);
@@ -268,8 +285,15 @@ final class InPlaceRestore {
             ? null
             : wanted.entry(key, wanted.expires() ? reader.group.clock().wallMs() : 0);
     RevertEffect effect = RevertEffect.of(earlier, current, false);
-    // A backup has no placeholders, but an expired version without a value looks like one.
-    return effect == RevertEffect.SKIP ? RevertEffect.of(null, current, false) : effect;
+    // A backup has no placeholders, but an expired version without a value looks like one. A
+    // possible candidate of an election is missed only while its lease lives.
+    boolean isMissed =
+        wanted != null
+            && wanted.leaseId() != 0
+            && !LeaseRow.hasEnded(view, place.tenantId(), wanted.leaseId());
+    return effect == RevertEffect.SKIP && !isMissed
+        ? RevertEffect.of(null, current, false)
+        : effect;
   }
 
   private boolean lacksLease(StateView view, byte[] storeKey, Destination place, Version wanted) {

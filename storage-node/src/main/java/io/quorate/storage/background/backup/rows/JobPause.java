@@ -28,6 +28,13 @@ public record JobPause(Group group, int tenantId, long jobId) {
     return pause.isActive() && pause.jobId() == jobId;
   }
 
+  /** Fails with UNAVAILABLE while another job has paused the tenant. */
+  public void requireFree() {
+    if (record().isActive() && !isActive()) {
+      throw ErrorCode.UNAVAILABLE.error("the tenant is paused for another job");
+    }
+  }
+
   /**
    * Pauses the tenant, unless the job has done so under an earlier leader.
    *

@@ -169,9 +169,12 @@ public final class WriteBatch {
    */
   public void writeWithin(List<JobPause> pauses, CatalogView catalog) {
     beginPause =
-        () ->
-            pauses.forEach(pause ->
-                tokens.put(pause.tenantId(), pause.begin(catalog.getRevision(), cancelled)));
+        () -> {
+          // No tenant may stay paused while the job waits for another one.
+          pauses.forEach(JobPause::requireFree);
+          pauses.forEach(
+              pause -> tokens.put(pause.tenantId(), pause.begin(catalog.getRevision(), cancelled)));
+        };
   }
 
   /** Makes the writes those of a pause's rollback. To be called before the first write. */

@@ -6,6 +6,7 @@ import io.quorate.model.backup.BackupOwners;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.etcd.EtcdUpload;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RevisionLimits;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.background.backup.store.BackupFile;
@@ -33,6 +34,7 @@ record SnapshotImport(
     long nowMs,
     BackgroundThrottle throttle,
     BooleanSupplier cancelled) {
+  private static final int MAX_INDEX_BYTES = 64 << 20;
   private static final String GROUP = "etcd";
   static final String PART = GROUP + LegacyParts.WITH_TENANTS;
 
@@ -48,6 +50,10 @@ record SnapshotImport(
   BackupInfo write(DataInputStream in, BackupFile file) throws IOException {
     try {
       EtcdUpload head = EtcdUpload.read(in);
+      if (head.leases() > Limits.MAX_LEASES) {
+        throw ErrorCode.TOO_MANY_LEASES.error(
+            "the snapshot has more than %s leases".formatted(Limits.MAX_LEASES));
+      }
       long revision = Math.clamp(head.revision(), 1, RevisionLimits.IMPORT_FLOOR);
       SnapshotMetadata info =
           new SnapshotMetadata(
@@ -62,6 +68,10 @@ record SnapshotImport(
         for (int i = 0; i < head.keys(); i++) {
           Entry entry = EtcdUpload.readEntry(in);
           out.add(StoreKeys.of(request.getTenantId(), 0, entry.key()), List.of(version(entry)));
+          if (out.indexBytes() > MAX_INDEX_BYTES) {
+            throw ErrorCode.PAYLOAD_TOO_LARGE.error(
+                "the snapshot has too many long keys for an upload; use `quorate kv import`");
+          }
         }
         var _ = out.finish();
       }

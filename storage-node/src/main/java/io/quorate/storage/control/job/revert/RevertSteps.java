@@ -107,7 +107,6 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
 
     @Override
     protected Optional<RevertStep> attempt(BooleanSupplier cancelled) {
-      int tenantId = job.getRevert().getScope().getTenantId();
       BackgroundThrottle paced = throttle.withPriority(() -> job.getPriority());
       boolean isDeletion = job.getRevert().getScope().hasDeletion();
       if (isCommit) {
@@ -116,10 +115,9 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
         }
         pause().commit(job);
         return Optional.of(emptyResult().build());
-      } else if (group.machine().ownership().pause(tenantId).isActive() && !pause().isActive()) {
-        // Writes that waited for that pause would keep its job from the tenant's queue.
-        throw ErrorCode.UNAVAILABLE.error("the tenant is paused for another job");
       }
+      // Writes that waited for another pause would keep its job from the tenant's queue.
+      pause().requireFree();
       return Optional.of(
           isDeletion
               ? prepare(new GroupDeletion(pause(), job, view, cancelled))

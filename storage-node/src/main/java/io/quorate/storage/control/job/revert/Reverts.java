@@ -147,6 +147,7 @@ public final class Reverts implements JobKind {
   /** The job of the first attempt of a request, which a retry must not repeat. */
   private static Optional<JobRecord> endedDeletion(RevertScope scope, CatalogTransaction catalog) {
     long lastId = catalog.getBytes(CatalogKeys.LAST_JOB_ID).map(CatalogNumbers::read).orElse(0L);
+    int recent = 0;
     for (long id = lastId; id > Math.max(0, lastId - Jobs.KEPT_JOBS); id--) {
       JobRecord job = catalog.get(CatalogKeys.endedJob(id), JobRecord.parser()).orElse(null);
       if (job == null) {
@@ -156,8 +157,10 @@ public final class Reverts implements JobKind {
       } else if (job.getRevert().getCommitting() && job.getRevert().getScope().equals(scope)) {
         return Optional.of(job);
       }
+      recent++;
     }
-    if (lastId > Jobs.KEPT_JOBS) {
+    // A recovery skips ids, so only the number of recent jobs shows that one may have been dropped.
+    if (recent + catalog.claims().running().size() >= Jobs.KEPT_JOBS) {
       throw ErrorCode.OUTCOME_UNKNOWN.error(
           "the cluster has run too many jobs lately to tell whether it has applied this deletion before; check the keys, and retry later or with --online");
     }

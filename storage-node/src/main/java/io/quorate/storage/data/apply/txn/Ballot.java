@@ -38,6 +38,7 @@ final class Ballot {
     TxnRun run = start();
     try {
       for (Compare compare : part.plain().txn().compares()) {
+        run.requireFewLoadedBytes(part.plain().txn());
         if (TxnShards.of(compare, part.plain().shardCount()) == TxnShards.ALL) {
           vote.addSums(run.reads().sum((Compare.OfKeys) compare));
         } else if (!run.reads().holds(compare)) {

@@ -122,7 +122,7 @@ final class TxnRun {
     }
   }
 
-  private void requireFewLoadedBytes(Txn txn) throws StepRejected {
+  void requireFewLoadedBytes(Txn txn) throws StepRejected {
     if (txn.isWide()) {
       overlay.requireFewLoadedBytes();
     }
