@@ -579,11 +579,11 @@ class ClusterCommandsTest {
     gateway.staff(
         "POST /admin/v1/backups/b:plan-restore",
         "{\"backup_id\":\"b\",\"kind\":\"new_tenant\",\"created_at\":\"now\"}");
-    String warning = "--source is ignored: the backup has only the keys of acme";
+    String error = "--source names other, but the backup has only the keys of acme";
     assertThat(cli.run("restore", "plan", "b", "--source", "acme").err()).isEmpty();
-    assertThat(cli.run("restore", "plan", "b", "--source", "other").err()).contains(warning);
+    assertThat(cli.run("restore", "plan", "b", "--source", "other").err()).contains(error);
     assertThat(cli.run("restore", "start", "b", "--source", "other", "--into", "x").err())
-        .contains(warning);
+        .contains(error);
     assertThat(cli.run("restore", "plan", "b", "--in-place", "acme", "--into", "x").err())
         .contains("--into is ignored");
   }

@@ -1,7 +1,7 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.Shell;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.JobInfo;
 import picocli.CommandLine.Command;
@@ -39,11 +39,12 @@ public final class BackupCommand extends CommandGroup {
     return creation.target().substring(creation.target().indexOf('/') + 1);
   }
 
-  /** A tenant's backup yields that tenant's keys, whichever tenant the option names. */
-  public static void warnIfOfAnother(Shell shell, BackupInfo backup, String option, String tenant) {
-    shell.warnIfIgnored(
-        backup.shards() > 0 && !backup.tenant().equals(tenant),
-        option,
-        "the backup has only the keys of " + backup.tenant());
+  /** Fails if an option names another tenant than the only one of a backup. */
+  public static void requireOf(BackupInfo backup, String option, String tenant) {
+    if (backup.shards() > 0 && !backup.tenant().equals(tenant)) {
+      throw CliException.conflict(
+          "%s names %s, but the backup has only the keys of %s"
+              .formatted(option, tenant, backup.tenant()));
+    }
   }
 }

@@ -102,8 +102,8 @@ final class BackupFileCommands {
       name = "extract",
       header = "Write the keys of a tenant from a backup to a file, without a cluster.",
       description = {
-        "The archive's later changes are not included. `quorate kv import` takes the file. Keys with a lease, and",
-        "keys that have expired, are left out.",
+        "The archive's later changes are not included. `quorate kv import` takes the file. Locks and",
+        "expired keys are left out, and any other key with a lease fails the command.",
         "",
         "With --format etcd, the file is a snapshot for `etcdutl snapshot restore`. It has the keys",
         "with a lease too, and each lease gets its whole TTL. $TMPDIR needs space for a copy of the keys."
@@ -135,6 +135,9 @@ final class BackupFileCommands {
         description = "ndjson or etcd (default: ${DEFAULT-VALUE}).")
     String format;
 
+    @Option(names = "--skip-leased", description = "Leave the keys with a lease out of NDJSON.")
+    boolean skipsLeased;
+
     @Override
     public Integer call() throws IOException {
       boolean isEtcd = format.equals("etcd");
@@ -145,7 +148,7 @@ final class BackupFileCommands {
               .orElseThrow(
                   () -> CliException.usage("name the backup store, by --directory or --config"));
       if (tenant != null) {
-        BackupCommand.warnIfOfAnother(shell, stored.read(backup), "--tenant", tenant);
+        BackupCommand.requireOf(stored.read(backup), "--tenant", tenant);
       }
       String source = Objects.requireNonNullElse(tenant, "");
       long[] keys = new long[1];
@@ -153,7 +156,11 @@ final class BackupFileCommands {
       WholeFile.write(
           shell,
           file,
-          out -> keys[0] = isEtcd ? snapshot.writeTo(out) : stored.extract(backup, source, out));
+          out ->
+              keys[0] =
+                  isEtcd
+                      ? snapshot.writeTo(out)
+                      : stored.extract(backup, source, skipsLeased, out));
       shell.say(keys[0] + " keys");
       return ExitCode.OK;
     }

@@ -16,17 +16,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate kv export}: writes records in key order, each group at one revision. */
+/** {@code quorate kv export}: writes records in key order. */
 @Command(
     name = "export",
     header = "Write records as NDJSON, in key order.",
     description = {
       "Each line is {\"key\":\"…\",\"value\":\"…\"}; bytes that are not UTF-8 are",
-      "{\"base64\":\"…\"}. Each Raft group is read at one revision. The same data always gives",
+      "{\"base64\":\"…\"}. All keys are from one instant. The same data always gives",
       "identical output.",
       "",
       "A key with a TTL also has \"expires_in_ms\", its remaining TTL at the time of the export.",
-      "Keys attached to a lease, such as locks and elections, are skipped.",
+      "Locks and elections are skipped. Any other key with a lease fails the export with exit code 6.",
       "",
       "With -o the records go to FILE.partial, which is renamed to FILE when it is complete.",
       "The same command resumes after an interruption, unless its revisions have been",
@@ -57,6 +57,9 @@ public final class ExportCommand extends GatewayCommand {
   @Option(names = "--restart", description = "Start from the beginning; ignore saved progress.")
   boolean restart;
 
+  @Option(names = "--skip-leased", description = "Leave out the keys with a lease.")
+  boolean skipsLeased;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path file = file();
@@ -71,6 +74,7 @@ public final class ExportCommand extends GatewayCommand {
         new Exporter(
             target.client().kv(),
             request.withSnapshot(consistency.isSnapshot()),
+            skipsLeased,
             new Progress(shell, "exported", 0));
     if (file == null) {
       exporter.toStream(shell.data());

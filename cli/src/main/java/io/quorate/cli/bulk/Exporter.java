@@ -3,6 +3,7 @@ package io.quorate.cli.bulk;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.WholeFile;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Units;
 import io.quorate.client.ByteSink;
 import io.quorate.client.JsonBytes;
@@ -10,6 +11,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.Page;
 import io.quorate.client.ScanRequest;
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
@@ -36,13 +38,15 @@ final class Exporter {
       ",\"expires_in_ms\":".getBytes(StandardCharsets.US_ASCII);
 
   private final Kv kv;
+  private final boolean skipsLeased;
   private final ScanRequest request;
   private final Progress progress;
   private final ByteSink lines = new ByteSink(1 << 20);
   private long records;
   private long skipped;
 
-  Exporter(Kv kv, ScanRequest request, Progress progress) {
+  Exporter(Kv kv, ScanRequest request, boolean skipsLeased, Progress progress) {
+    this.skipsLeased = skipsLeased;
     this.kv = kv;
     this.request = request;
     this.progress = progress;
@@ -157,6 +161,11 @@ final class Exporter {
     lines.clear();
     for (KeyValue item : page.items()) {
       if (item.end().leaseId() != 0) {
+        if (!skipsLeased && !RevertEffect.mayHoldLock(item.key(), item.end().leaseId())) {
+          throw CliException.conflict(
+              RecordFormatter.text(item.key())
+                  + " has a lease, which only a backup keeps; add --skip-leased to leave such keys out");
+        }
         skipped++;
         continue;
       }

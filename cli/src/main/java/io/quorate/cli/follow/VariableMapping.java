@@ -69,11 +69,14 @@ final class VariableMapping {
     for (Map.Entry<String, byte[]> entry : values.entrySet()) {
       String key = entry.getKey();
       String name = name(key);
-      if ((inherited.contains(name) || ProtectedVariables.contains(name))
-          && !allowed.contains(name)) {
+      if (inherited.contains(name) && !allowed.contains(name)) {
         denied.add(name);
         continue;
       }
+      require(
+          !ProtectedVariables.contains(name) || allowed.contains(name),
+          key,
+          name + " is protected; add --allow " + name + ", or --env-prefix");
       String other = keysByName.put(name, key);
       require(other == null, key, "the key \"" + other + "\" sets " + name + " too");
       int bytes = name.length() + entry.getValue().length + "=\0".length();
@@ -89,9 +92,8 @@ final class VariableMapping {
     for (String name : denied) {
       if (!ignored.contains(name)) {
         log.accept(
-            "warning: the key for %s is ignored, because that variable is %s; to use it, add --allow %s"
-                .formatted(
-                    name, ProtectedVariables.contains(name) ? "protected" : "already set", name));
+            "warning: the key for %s is ignored, because that variable is already set; to use it, add --allow %1$s"
+                .formatted(name));
       }
     }
     ignored = denied;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "scan",
     header = "List keys in order.",
     description = {
-      "Each Raft group is read at one revision. Keys and values that are not UTF-8 are shown as",
+      "All keys are from one instant. Keys and values that are not UTF-8 are shown as",
       "base64. The output of -o jsonl can be imported; for a resumable export, use",
       "`quorate kv export`."
     },

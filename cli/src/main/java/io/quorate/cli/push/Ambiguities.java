@@ -1,8 +1,6 @@
 package io.quorate.cli.push;
 
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.scanner.Scanner;
@@ -15,21 +13,7 @@ final class Ambiguities {
   static final String SPRING_ADVICE =
       "for Spring, push the file's directory, and set quorate.config.format=files";
 
-  private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("[#!]---\\s*");
-
   private Ambiguities() {}
-
-  static void inProperties(String file, String text, Consumer<String> warnings) {
-    List<String> lines = text.lines().toList();
-    for (int i = 0; i < lines.size(); i++) {
-      if (DOCUMENT_SEPARATOR.matcher(lines.get(i)).matches()) {
-        warnings.accept(
-            new SourceLine(file, i + 1)
-                + ": this is read as a comment, but Spring begins another document here; "
-                + SPRING_ADVICE);
-      }
-    }
-  }
 
   /** SnakeYAML ends two kinds of token where YAML 1.2 continues them. */
   static void inYaml(String file, String text, Consumer<String> warnings) {

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
  * Pure.
  */
 final class PropertiesSource {
+  private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("[#!]---\\s*");
   private static final Pattern COMMENT = Pattern.compile("[ \t\f]*[#!]");
 
   private static final Pattern NAME =
@@ -27,7 +28,11 @@ final class PropertiesSource {
       if (lines.get(start).startsWith("<<<<<<<")) {
         throw line.error("resolve the merge conflict");
       }
-      if (COMMENT.matcher(lines.get(start)).lookingAt()) {
+      if (DOCUMENT_SEPARATOR.matcher(lines.get(start)).matches()) {
+        throw line.error(
+            "this is a comment, but Spring begins another document here; "
+                + Ambiguities.SPRING_ADVICE);
+      } else if (COMMENT.matcher(lines.get(start)).lookingAt()) {
         continue;
       }
       while (end < lines.size() && continues(lines.get(end - 1))) {

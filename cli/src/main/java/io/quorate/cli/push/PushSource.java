@@ -76,6 +76,11 @@ final class PushSource {
   List<String> exclusions = new ArrayList<>();
 
   @Option(
+      names = "--with-env",
+      description = "Push the .env files of DIR too, which often have secrets.")
+  boolean takesEnvFiles;
+
+  @Option(
       names = "--raw",
       paramLabel = "GLOB",
       description = "Store these files of DIR byte for byte, without any check. Repeatable.")
@@ -135,7 +140,7 @@ final class PushSource {
           "note: skipped %s that git ignores: %s"
               .formatted(Units.count(ignored.size(), "file"), firstOf(ignored)));
     }
-    warnOfEnvFiles(files.keySet(), shell);
+    requireNoEnvFiles(files.keySet());
     for (Map.Entry<String, Path> entry : files.entrySet()) {
       String file = entry.getValue().toString();
       try {
@@ -165,16 +170,14 @@ final class PushSource {
     return keys;
   }
 
-  private static void warnOfEnvFiles(Set<String> names, Shell shell) {
+  private void requireNoEnvFiles(Set<String> names) {
     List<String> found =
-        names.stream()
-            .filter(name -> SourceFormat.of(name).equals(Optional.of(SourceFormat.ENV)))
-            .toList();
-    if (!found.isEmpty()) {
-      shell.say(
-          "warning: .env files often have secrets, and this push includes "
+        names.stream().filter(name -> name.matches("(?s)(.*/)?\\.env(\\.[^/]*)?")).toList();
+    if (!found.isEmpty() && !takesEnvFiles) {
+      throw CliException.conflict(
+          ".env files often have secrets, and this push includes "
               + firstOf(found)
-              + "; --exclude GLOB skips files");
+              + "; skip them with --exclude GLOB, or add --with-env");
     }
   }
 

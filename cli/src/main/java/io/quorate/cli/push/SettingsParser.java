@@ -34,7 +34,6 @@ final class SettingsParser {
           case JSON, JSONC -> JsonSource.parseWithComments(file, text);
           case YAML -> yaml(text);
           case PROPERTIES -> {
-            Ambiguities.inProperties(file, text, this::warn);
             yield PropertiesSource.parse(file, text);
           }
           case ENV ->

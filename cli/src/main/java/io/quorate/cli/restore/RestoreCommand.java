@@ -104,7 +104,7 @@ public final class RestoreCommand extends CommandGroup {
     if (source != null && target != null) {
       shell.warnIfIgnored(!source.equals(target), "--source", "--in-place restores " + target);
     } else if (source != null) {
-      BackupCommand.warnIfOfAnother(shell, found, "--source", source);
+      BackupCommand.requireOf(found, "--source", source);
     }
     RestorePlan plan =
         admin.call(
@@ -175,7 +175,7 @@ public final class RestoreCommand extends CommandGroup {
       header = "Cancel a restore.",
       description = {
         "A restore into a new tenant deletes that tenant, and one in place is rolled back. With",
-        "--online, and for a group, the written keys stay; to undo them, restore the backup that it",
+        "--online, the written keys stay; to undo them, restore the backup that it",
         "made before it started."
       },
       footer = "  quorate restore cancel 12")
@@ -242,7 +242,7 @@ public final class RestoreCommand extends CommandGroup {
     }
     Admin admin = options.admin();
     if (source != null) {
-      BackupCommand.warnIfOfAnother(shell, admin.call(new GetBackup(backup)), "--source", source);
+      BackupCommand.requireOf(admin.call(new GetBackup(backup)), "--source", source);
     }
     JobInfo begun =
         admin.call(
@@ -402,7 +402,9 @@ public final class RestoreCommand extends CommandGroup {
     confirmation.ask(
         shell,
         "This replaces the users of this cluster by those of the same name in the backup."
-            + (stopsOld ? " The old cluster then rejects all writes." : ""),
+            + (stopsOld
+                ? "  An old cluster with the same backup store then rejects all writes."
+                : ""),
         backup);
     JobInfo begun = admin.call(new RestoreCluster(backup, at, priority.name, takesOver, replaces));
     return new JobWait(shell, admin).report(options, table(), begun, waitOption.waits);

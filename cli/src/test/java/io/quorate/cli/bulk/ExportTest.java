@@ -3,6 +3,7 @@ package io.quorate.cli.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Cli;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
@@ -170,7 +171,10 @@ class ExportTest {
     put("locks/{deploy}/681efb4fc14c0001", new byte[0], new Entry.End(-1, 0x681efb4fc14c0001L));
     put("workers/7", value, new Entry.End(3_600_000, 7312));
     Path out = home.resolve("out");
-    Cli.Result exported = cli.run("kv", "export", "-o", out.toString());
+    Cli.Result refused = cli.run("kv", "export");
+    assertThat(refused.code()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(refused.err()).contains("workers/7", "--skip-leased");
+    Cli.Result exported = cli.run("kv", "export", "-o", out.toString(), "--skip-leased");
     assertThat(exported.err())
         .isEqualTo(
             "exported 2 records into " + out + ", skipped 2 keys of leases, locks and elections\n");

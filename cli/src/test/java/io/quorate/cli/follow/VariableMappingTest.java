@@ -36,20 +36,23 @@ class VariableMappingTest {
         "bash.env",
         "NODE_OPTIONS",
         "https_proxy",
-        "QUORATE_URL",
-        "inherited"
+        "QUORATE_URL"
       })
-  void aProtectedVariableIsIgnoredWithOneWarning(String key) {
-    assertThat(map(key, "1")).isEmpty();
-    assertThat(map(key, "2")).isEmpty();
+  void aProtectedVariableIsRejected(String key) {
+    assertThatThrownBy(() -> map(key, "1")).hasMessageContaining("is protected; add --allow");
+  }
+
+  @Test
+  void anInheritedVariableIsIgnoredWithOneWarning() {
+    assertThat(map("inherited", "1")).isEmpty();
+    assertThat(map("inherited", "2")).isEmpty();
     assertThat(log).singleElement().asString().contains("--allow");
   }
 
   @Test
   void theCallerAllowsSingleVariables() {
     mapping.allowed = List.of("PATH", "INHERITED");
-    assertThat(map("path", "1", "inherited", "1", "home", "1"))
-        .containsOnlyKeys("PATH", "INHERITED");
+    assertThat(map("path", "1", "inherited", "1")).containsOnlyKeys("PATH", "INHERITED");
   }
 
   @Test

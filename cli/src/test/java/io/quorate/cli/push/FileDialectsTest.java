@@ -147,13 +147,14 @@ class FileDialectsTest {
   void severalDocumentsLeadToSpringsFormatForFiles() {
     assertThatThrownBy(() -> read(file("application.yml", "a: 1\n---\na: 2")))
         .hasMessageContainingAll("line 3", "quorate.config.format=files");
+    assertThatThrownBy(() -> read(file("a.properties", "#----\n#---\na=1")))
+        .hasMessageContainingAll("line 2", "quorate.config.format=files");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "properties|#----;#---;a=1|format=files",
         "yaml|a: {? x: \"😀{?y\"};b: [?page]|the ? is dropped",
         "yaml|a: &x u&v:w;b: &db:main 1|anchor"
       })

@@ -82,7 +82,7 @@ final class IgnoredFilesTest {
     write("conf/module/.git/info/exclude", "local");
     write("conf/module/local", "1");
 
-    assertThat(push().code()).isZero();
+    assertThat(push("--with-env").code()).isZero();
     assertThat(keys()).containsExactly("c/.env", "c/site.conf");
   }
 

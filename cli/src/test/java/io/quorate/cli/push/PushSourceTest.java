@@ -209,17 +209,19 @@ class PushSourceTest {
   }
 
   @Test
-  void anEnvFileInADirectoryGetsAWarning() throws IOException {
+  void anEnvFileInADirectoryIsPushedOnlyOnRequest() throws IOException {
     file("d/a", "1");
     file("d/app/.env", "A=1");
     String directory = home.resolve("d").toString();
     try (FakeGateway gateway = new FakeGateway()) {
       Cli cli = Cli.signedIn(home, gateway);
       assertThat(cli.run("kv", "push", directory, "--prefix=c/", "--dry-run").err())
-          .contains("warning: .env files", "app/.env");
+          .contains("error: ", "app/.env", "--with-env");
+      assertThat(cli.run("kv", "push", directory, "--prefix=c/", "--dry-run", "--with-env").code())
+          .isZero();
       assertThat(
               cli.run("kv", "push", directory, "--prefix=c/", "--dry-run", "--exclude=.env").err())
-          .doesNotContain("warning: .env files");
+          .doesNotContain(".env files");
     }
   }
 }

@@ -2,7 +2,9 @@ package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.model.backup.StoredBackups.KeySink;
+import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
@@ -77,7 +79,7 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
   }
 
   /** Writes a tenant's keys as lines for an import, and returns their number. */
-  long extract(String tenant, OutputStream lines) {
+  long extract(String tenant, boolean skipsLeased, OutputStream lines) {
     long[] keys = {0};
     forEachKey(
         tenant,
@@ -92,6 +94,11 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
             lines.write(ApiJson.MAPPER.writeValueAsBytes(record));
             lines.write('\n');
             keys[0]++;
+          } else if (!skipsLeased
+              && !RevertEffect.mayHoldLock(entry.key(), entry.end().leaseId())) {
+            throw ErrorCode.CONFLICT.error(
+                "the key %s has a lease, which this format can't keep; use `quorate backup extract` with --format etcd or --skip-leased"
+                    .formatted(ApiJson.MAPPER.writeValueAsString(entry.key())));
           }
         });
     return keys[0];
