@@ -6,8 +6,10 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.WholeFile;
+import io.quorate.cli.bulk.SortedSnapshot;
 import io.quorate.cli.context.GatewayCommand;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.model.backup.StoredBackups;
 import java.io.IOException;
@@ -92,7 +94,8 @@ final class BackupFileCommands {
       UsageChecks.check(
           keyFile == null || !Shell.isStream(keyFile) || !Shell.isStream(file),
           "standard input can't have both the key and the file");
-      BackupInfo backup = new BackupTransfer(shell, admin(), keyFile).upload(file);
+      Admin sender = SortedSnapshot.isOne(file) ? client().admin() : admin();
+      BackupInfo backup = new BackupTransfer(shell, sender, keyFile).upload(file);
       BackupTables.print(this, backup.backupId(), BackupTables.manifests(), backup);
       return ExitCode.OK;
     }

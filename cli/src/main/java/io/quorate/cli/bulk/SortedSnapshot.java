@@ -32,6 +32,9 @@ import java.util.TreeMap;
  * in a temporary file. Not thread-safe.
  */
 public final class SortedSnapshot {
+  /** A snapshot consists of whole pages, and a shorter checksum. */
+  private static final int SMALLEST_PAGE_BYTES = 512;
+
   private static final Place DELETED = new Place(0, 0);
 
   private final ScratchFiles scratch;
@@ -61,6 +64,10 @@ public final class SortedSnapshot {
   public static InputStream convert(Path file, ScratchFiles scratch) throws IOException {
     try (FileChannel source = FileChannel.open(file)) {
       EtcdSnapshotReader snapshot = EtcdSnapshotReader.open(source);
+      if (source.size() % SMALLEST_PAGE_BYTES == 0) {
+        throw CliException.error(
+            "the snapshot lacks its checksum, so it is truncated, or a copy of etcd's database; use a file of `etcdctl snapshot save`");
+      }
       SortedSnapshot sorted = new SortedSnapshot(scratch);
       sorted.read(snapshot);
       return sorted.write(snapshot.revision());

@@ -36,9 +36,11 @@ import io.quorate.system.harness.Programs;
 import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -276,6 +278,10 @@ class EtcdSnapshotIT {
           LeaseTimeToLiveRequest.newBuilder().setID(11).build(),
           HeaderResponse.getDefaultInstance());
 
+      byte[] whole = Files.readAllBytes(file);
+      Path cut = Files.write(directory.resolve("cut.db"), Arrays.copyOf(whole, whole.length - 32));
+      assertThat(etcd.owner("replaced", "backup upload " + cut).err())
+          .contains("lacks its checksum");
       String backup =
           Json.parse(etcd.owner("replaced", "backup upload --json " + file).orFail().out())
               .findValue("backup_id")
