@@ -282,13 +282,7 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
     word: ({ target = only }) => target || 'the tenant',
     fields: [
       ...(only ? [] : [scopeField('Tenant', 'target', tenantsOf(saved))]),
-      ...folded([
-        PREFIX,
-        ...laterTime(isArchived),
-        ...SELECTION_FIELDS,
-        ...PAUSE_FIELDS,
-        priorityField(owned),
-      ]),
+      ...folded([PREFIX, ...laterTime(isArchived), ...SELECTION_FIELDS, ...PAUSE_FIELDS, priorityField(owned)]),
     ],
     cli: ({ target = only, prefixes, patterns, ...members }) =>
       `restore in-place ${backup} ${target}${options(members)}${selectionOptions({ prefixes, patterns })}`,

@@ -33,9 +33,7 @@ final class SettingsParser {
         switch (format) {
           case JSON, JSONC -> JsonSource.parseWithComments(file, text);
           case YAML -> yaml(text);
-          case PROPERTIES -> {
-            yield PropertiesSource.parse(file, text);
-          }
+          case PROPERTIES -> PropertiesSource.parse(file, text);
           case ENV ->
               dialect == null
                   ? EnvSource.parseAndCompare(file, text, errors)

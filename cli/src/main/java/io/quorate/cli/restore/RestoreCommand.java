@@ -403,7 +403,7 @@ public final class RestoreCommand extends CommandGroup {
         shell,
         "This replaces the users of this cluster by those of the same name in the backup."
             + (stopsOld
-                ? "  An old cluster with the same backup store then rejects all writes."
+                ? " An old cluster with the same backup store then rejects all writes."
                 : ""),
         backup);
     JobInfo begun = admin.call(new RestoreCluster(backup, at, priority.name, takesOver, replaces));

@@ -33,7 +33,7 @@ public enum RevertEffect {
   /** A deadline that is written again moves by the time that the write takes. */
   private static final long SAME_DEADLINE_MS = 5_000;
 
-  private static final Pattern LEASE_SUFFIX = Pattern.compile("/([0-9a-f]{1,16})\\z");
+  private static final Pattern LEASE_SUFFIX = Pattern.compile("/([1-9a-f][0-9a-f]{0,15})\\z");
 
   /**
    * Compares two versions of a key, each of which is null if the key was absent.

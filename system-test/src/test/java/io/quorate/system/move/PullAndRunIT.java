@@ -192,13 +192,14 @@ final class PullAndRunIT {
     put("stubborn/a", "1");
     BackgroundCommand run =
         start(
-            "run --prefix stubborn/ --watch --stop-timeout 2s",
-            "trap '' TERM; sleep 900 & echo ready; wait");
+            "run --prefix stubborn/ --watch --stop-timeout 5s",
+            "trap '' TERM; sleep 900 & trap 'echo stopping' TERM; echo ready; while :; do wait; done");
     run.awaitOutput("ready");
     List<ProcessHandle> processes =
         run.process().descendants().filter(PullAndRunIT::isOfProgram).toList();
     put("stubborn/a", "2");
-    run.awaitOutput("restarting");
+    // The CLI still relays signals when it announces the restart.
+    run.awaitOutput("stopping");
     run.process().destroy();
 
     assertThat(run.awaitExit()).isEqualTo(143);

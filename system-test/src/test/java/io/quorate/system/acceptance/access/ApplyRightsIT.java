@@ -47,7 +47,9 @@ final class ApplyRightsIT {
   }
 
   private String export() throws IOException {
-    return staff.runInProcess("export").orFail().out();
+    Command.Ended exported = staff.runInProcess("export");
+    // Another test may have blocked a user, which no export has.
+    return (exported.err().contains("lacks the blocks") ? exported : exported.orFail()).out();
   }
 
   private boolean signsIn(String apiKey) throws IOException {

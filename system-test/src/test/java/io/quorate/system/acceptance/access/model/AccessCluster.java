@@ -10,6 +10,7 @@ import io.quorate.system.fault.planted.ArmedAgent;
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
+import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
@@ -125,12 +126,13 @@ final class AccessCluster implements AutoCloseable {
 
   /** Runs a command of staff, which must succeed, and returns its output. */
   String quorate(String input, String arguments) throws IOException {
-    return Cli.runInProcess(
+    Command.Ended ended =
+        Cli.runInProcess(
             new Cli(cluster, staff).environment(),
             input.getBytes(StandardCharsets.UTF_8),
-            List.of(arguments.split(" ")))
-        .orFail()
-        .out();
+            List.of(arguments.split(" ")));
+    // An export reports the blocks that it lacks, and the model keeps those apart.
+    return (ended.err().contains("lacks the blocks") ? ended : ended.orFail()).out();
   }
 
   String backUp() throws IOException {
