@@ -106,10 +106,10 @@ final class BackupFileCommands {
       header = "Write the keys of a tenant from a backup to a file, without a cluster.",
       description = {
         "The archive's later changes are not included. `quorate kv import` takes the file. Locks and",
-        "expired keys are left out, and any other key with a lease fails the command.",
+        "expired keys are left out.",
         "",
-        "With --format etcd, the file is a snapshot for `etcdutl snapshot restore`. It has the keys",
-        "with a lease too, and each lease gets its whole TTL. $TMPDIR needs space for a copy of the keys."
+        "With --format etcd, the file is a snapshot for `etcdutl snapshot restore`. In it,",
+        "each lease gets its whole TTL. $TMPDIR needs space for a copy of the keys."
       },
       footer = {
         "  quorate backup extract acme-20261231-3f9a1c-12 keys.ndjson --directory /backups",
@@ -138,9 +138,6 @@ final class BackupFileCommands {
         description = "ndjson or etcd (default: ${DEFAULT-VALUE}).")
     String format;
 
-    @Option(names = "--skip-leased", description = "Leave the keys with a lease out of NDJSON.")
-    boolean skipsLeased;
-
     @Override
     public Integer call() throws IOException {
       boolean isEtcd = format.equals("etcd");
@@ -159,11 +156,7 @@ final class BackupFileCommands {
       WholeFile.write(
           shell,
           file,
-          out ->
-              keys[0] =
-                  isEtcd
-                      ? snapshot.writeTo(out)
-                      : stored.extract(backup, source, skipsLeased, out));
+          out -> keys[0] = isEtcd ? snapshot.writeTo(out) : stored.extract(backup, source, out));
       shell.say(keys[0] + " keys");
       return ExitCode.OK;
     }

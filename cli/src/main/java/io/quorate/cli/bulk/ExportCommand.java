@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
       "identical output.",
       "",
       "A key with a TTL also has \"expires_in_ms\", its remaining TTL at the time of the export.",
-      "Locks and elections are skipped. Any other key with a lease fails the export with exit code 6.",
+      "A key with a lease has its id as \"lease\". Locks and elections are skipped.",
       "",
       "With -o the records go to FILE.partial, which is renamed to FILE when it is complete.",
       "The same command resumes after an interruption, unless its revisions have been",
@@ -57,9 +57,6 @@ public final class ExportCommand extends GatewayCommand {
   @Option(names = "--restart", description = "Start from the beginning; ignore saved progress.")
   boolean restart;
 
-  @Option(names = "--skip-leased", description = "Leave out the keys with a lease.")
-  boolean skipsLeased;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path file = file();
@@ -74,7 +71,6 @@ public final class ExportCommand extends GatewayCommand {
         new Exporter(
             target.client().kv(),
             request.withSnapshot(consistency.isSnapshot()),
-            skipsLeased,
             new Progress(shell, "exported", 0));
     if (file == null) {
       exporter.toStream(shell.data());

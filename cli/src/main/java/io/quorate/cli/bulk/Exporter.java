@@ -3,7 +3,6 @@ package io.quorate.cli.bulk;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.WholeFile;
-import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Units;
 import io.quorate.client.ByteSink;
 import io.quorate.client.JsonBytes;
@@ -38,15 +37,13 @@ final class Exporter {
       ",\"expires_in_ms\":".getBytes(StandardCharsets.US_ASCII);
 
   private final Kv kv;
-  private final boolean skipsLeased;
   private final ScanRequest request;
   private final Progress progress;
   private final ByteSink lines = new ByteSink(1 << 20);
   private long records;
   private long skipped;
 
-  Exporter(Kv kv, ScanRequest request, boolean skipsLeased, Progress progress) {
-    this.skipsLeased = skipsLeased;
+  Exporter(Kv kv, ScanRequest request, Progress progress) {
     this.kv = kv;
     this.request = request;
     this.progress = progress;
@@ -56,7 +53,7 @@ final class Exporter {
     return "exported " + Units.count(records, "record") + destination + skippedText(skipped);
   }
 
-  /** The number of keys that were skipped because they are attached to a lease. */
+  /** The number of keys that were skipped because they are places in the queues of locks. */
   long skipped() {
     return skipped;
   }
@@ -160,12 +157,7 @@ final class Exporter {
     Page page = kv.page(request, PAGE_ROWS, token);
     lines.clear();
     for (KeyValue item : page.items()) {
-      if (item.end().leaseId() != 0) {
-        if (!skipsLeased && !RevertEffect.mayHoldLock(item.key(), item.end().leaseId())) {
-          throw CliException.conflict(
-              RecordFormatter.text(item.key())
-                  + " has a lease, which only a backup keeps; add --skip-leased to leave such keys out");
-        }
+      if (RevertEffect.mayHoldLock(item.key(), item.end().leaseId())) {
         skipped++;
         continue;
       }
@@ -177,6 +169,10 @@ final class Exporter {
       if (item.end().hasTtl()) {
         lines.write(EXPIRES_IN);
         lines.write(Long.toString(item.end().expiresInMs()).getBytes(StandardCharsets.US_ASCII));
+      }
+      if (item.end().leaseId() != 0) {
+        lines.write(
+            (",\"lease\":\"" + item.end().leaseId() + '"').getBytes(StandardCharsets.US_ASCII));
       }
       lines.write('}');
       lines.write('\n');

@@ -3,7 +3,6 @@ package io.quorate.cli.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Cli;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
@@ -164,25 +163,23 @@ class ExportTest {
   }
 
   @Test
-  void whatRemainsOfATimeToLiveIsKeptAndKeysOfLeasesAreNot() throws IOException {
+  void aTimeToLiveAndALeaseAreKeptAndLocksAreNot() throws IOException {
     byte[] value = "v".getBytes(StandardCharsets.UTF_8);
     put("short", value, new Entry.End(40, 0));
     put("hour", value, new Entry.End(3_600_000, 0));
     put("locks/{deploy}/681efb4fc14c0001", new byte[0], new Entry.End(-1, 0x681efb4fc14c0001L));
     put("workers/7", value, new Entry.End(3_600_000, 7312));
     Path out = home.resolve("out");
-    Cli.Result refused = cli.run("kv", "export");
-    assertThat(refused.code()).isEqualTo(ExitCode.CONFLICT);
-    assertThat(refused.err()).contains("workers/7", "--skip-leased");
-    Cli.Result exported = cli.run("kv", "export", "-o", out.toString(), "--skip-leased");
+    Cli.Result exported = cli.run("kv", "export", "-o", out.toString());
     assertThat(exported.err())
         .isEqualTo(
-            "exported 2 records into " + out + ", skipped 2 keys of leases, locks and elections\n");
+            "exported 3 records into " + out + ", skipped 1 key of leases, locks and elections\n");
     assertThat(out)
         .hasContent(
             """
             {"key":"hour","value":"v","expires_in_ms":3600000}
             {"key":"short","value":"v","expires_in_ms":40}
+            {"key":"workers/7","value":"v","expires_in_ms":3600000,"lease":"7312"}
             """);
     Path scanned = home.resolve("scanned");
     Files.writeString(scanned, cli.run("kv", "scan", "-o", "jsonl").out());

@@ -23,10 +23,9 @@ public interface StoredBackups {
    * Exports a tenant's keys from a backup, in the format of {@code quorate kv import}.
    *
    * @param tenant may be empty when the backup has one tenant
-   * @param skipsLeased whether a key with a lease is left out; otherwise only a lock is
    * @return the number of keys
    */
-  long extract(String backupId, String tenant, boolean skipsLeased, OutputStream lines);
+  long extract(String backupId, String tenant, OutputStream lines);
 
   /**
    * Verifies a backup, and reads a tenant's keys that have not expired by now, in no order.

@@ -94,7 +94,7 @@ public final class StorageNodeMain {
       throws IOException {
     try (NewFile lines = DurableFiles.create(file);
         BufferedOutputStream out = new BufferedOutputStream(lines)) {
-      long keys = BackupStore.offline(config.backup()).extract(backupId, tenant, false, out);
+      long keys = BackupStore.offline(config.backup()).extract(backupId, tenant, out);
       out.flush();
       lines.commit();
       LOG.info("{} keys of backup {} written to {}", keys, backupId, file);

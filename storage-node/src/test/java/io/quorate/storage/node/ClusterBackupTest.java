@@ -117,7 +117,7 @@ class ClusterBackupTest extends BackupCalls {
     assertThat(made.parts()).hasSize(3);
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     BackupStore store = new BackupStore(cluster.config("n1").backup());
-    assertThat(store.extract(made.backupId(), "", true, lines)).isBetween(3_001L, made.keys());
+    assertThat(store.extract(made.backupId(), "", lines)).isBetween(3_001L, made.keys());
     assertThat(lines.toString(StandardCharsets.UTF_8).lines())
         .contains("{\"key\":\"key/2999\",\"value\":\"value 2999\"}");
     put("default", Map.of("key/1", "changed", "later", "y"), Lifetime.FOREVER);

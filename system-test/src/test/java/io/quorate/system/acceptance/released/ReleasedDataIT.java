@@ -38,7 +38,7 @@ final class ReleasedDataIT {
       RELEASE.records("expected").forEach(item -> addRecord(expected, item));
       assertThat(expected).hasSizeGreaterThan(1_000);
       Map<JsonNode, JsonNode> found = new HashMap<>();
-      quorate(cluster, cluster.session(), "kv", "export", "--skip-leased")
+      quorate(cluster, cluster.session(), "kv", "export")
           .lines()
           .forEach(line -> addRecord(found, Json.parse(line)));
       assertThat(found.keySet()).isEqualTo(expected.keySet());

@@ -44,8 +44,7 @@ record StoreAudit(RecoverySequence sequence) {
     String id = backup.required("backup_id").asText();
     Path file = sequence.site.store().resolveSibling("extracted.ndjson");
     Files.deleteIfExists(file);
-    List<String> command =
-        new ArrayList<>(List.of("backup", "extract", id, file.toString(), "--skip-leased"));
+    List<String> command = new ArrayList<>(List.of("backup", "extract", id, file.toString()));
     command.addAll(List.of("--directory", sequence.site.store().toString()));
     command.addAll(List.of("--key-file", sequence.site.key().toString(), "--tenant", "default"));
     Command.Ended ended = Cli.runInProcess(Map.of(), new byte[0], command);

@@ -4,7 +4,6 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.model.backup.StoredBackups.KeySink;
 import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
@@ -79,26 +78,24 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
   }
 
   /** Writes a tenant's keys as lines for an import, and returns their number. */
-  long extract(String tenant, boolean skipsLeased, OutputStream lines) {
+  long extract(String tenant, OutputStream lines) {
     long[] keys = {0};
     forEachKey(
         tenant,
         entry -> {
-          if (entry.end().leaseId() == 0) {
+          if (!RevertEffect.mayHoldLock(entry.key(), entry.end().leaseId())) {
             Map<String, Object> record = new LinkedHashMap<>();
             record.put("key", entry.key());
             record.put("value", entry.value());
             if (entry.end().hasTtl()) {
               record.put("expires_in_ms", entry.end().expiresInMs());
             }
+            if (entry.end().leaseId() != 0) {
+              record.put("lease", Long.toString(entry.end().leaseId()));
+            }
             lines.write(ApiJson.MAPPER.writeValueAsBytes(record));
             lines.write('\n');
             keys[0]++;
-          } else if (!skipsLeased
-              && !RevertEffect.mayHoldLock(entry.key(), entry.end().leaseId())) {
-            throw ErrorCode.CONFLICT.error(
-                "the key %s has a lease, which this format can't keep; use `quorate backup extract` with --format etcd or --skip-leased"
-                    .formatted(ApiJson.MAPPER.writeValueAsString(entry.key())));
           }
         });
     return keys[0];

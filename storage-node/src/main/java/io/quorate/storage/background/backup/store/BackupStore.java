@@ -596,8 +596,8 @@ public final class BackupStore implements StoredBackups {
   }
 
   @Override
-  public long extract(String backupId, String tenant, boolean skipsLeased, OutputStream lines) {
-    return new BackupContents(this, verify(backupId)).extract(tenant, skipsLeased, lines);
+  public long extract(String backupId, String tenant, OutputStream lines) {
+    return new BackupContents(this, verify(backupId)).extract(tenant, lines);
   }
 
   @Override

@@ -83,7 +83,7 @@ class TransferRunnerTest {
 
   private static String keys(FileCluster cluster, String backupId) {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    cluster.store.extract(backupId, "", true, lines);
+    cluster.store.extract(backupId, "", lines);
     return lines.toString(StandardCharsets.UTF_8);
   }
 
