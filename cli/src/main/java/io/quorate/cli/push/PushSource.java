@@ -140,7 +140,7 @@ final class PushSource {
           "note: skipped %s that git ignores: %s"
               .formatted(Units.count(ignored.size(), "file"), firstOf(ignored)));
     }
-    requireNoEnvFiles(files.keySet());
+    checkEnvFiles(files.keySet(), shell);
     for (Map.Entry<String, Path> entry : files.entrySet()) {
       String file = entry.getValue().toString();
       try {
@@ -170,7 +170,8 @@ final class PushSource {
     return keys;
   }
 
-  private void requireNoEnvFiles(Set<String> names) {
+  /** A hidden one is usually personal. One such as {@code prod.env} is usually meant. */
+  private void checkEnvFiles(Set<String> names, Shell shell) {
     List<String> found =
         names.stream().filter(name -> name.matches("(?s)(.*/)?\\.env(\\.[^/]*)?")).toList();
     if (!found.isEmpty() && !takesEnvFiles) {
@@ -178,6 +179,16 @@ final class PushSource {
           ".env files often have secrets, and this push includes "
               + firstOf(found)
               + "; skip them with --exclude GLOB, or add --with-env");
+    }
+    List<String> named =
+        names.stream()
+            .filter(name -> SourceFormat.of(name).equals(Optional.of(SourceFormat.ENV)))
+            .toList();
+    if (!named.isEmpty() && !takesEnvFiles) {
+      shell.say(
+          "warning: .env files often have secrets, and this push includes "
+              + firstOf(named)
+              + "; --exclude GLOB skips files");
     }
   }
 

@@ -39,6 +39,7 @@ final class AlertsPageTest {
           entry("catalog_stale", RUNBOOK + "a-catalog-is-stale"),
           entry("clock_.*", RUNBOOK + "a-clock-is-wrong"),
           entry("disk_.*", NODES + "a-disk-is-full"),
+          entry("checkpoint_failing", NODES + "checkpoints-fail"),
           entry("frequent_elections", PERFORMANCE + "elections-are-frequent"),
           entry("gateway_nearly_full", PERFORMANCE + "a-gateway-is-nearly-full"),
           entry("slow_.*|cpu_starved|packet_loss|log_blocked", PERFORMANCE + "a-node-is-impaired"),

@@ -285,15 +285,16 @@ final class InPlaceRestore {
             ? null
             : wanted.entry(key, wanted.expires() ? reader.group.clock().wallMs() : 0);
     RevertEffect effect = RevertEffect.of(earlier, current, false);
+    if (effect != RevertEffect.SKIP) {
+      return effect;
+    }
     // A backup has no placeholders, but an expired version without a value looks like one. A
     // possible candidate of an election is missed only while its lease lives.
     boolean isMissed =
         wanted != null
             && wanted.leaseId() != 0
             && !LeaseRow.hasEnded(view, place.tenantId(), wanted.leaseId());
-    return effect == RevertEffect.SKIP && !isMissed
-        ? RevertEffect.of(null, current, false)
-        : effect;
+    return isMissed ? effect : RevertEffect.of(null, current, false);
   }
 
   private boolean lacksLease(StateView view, byte[] storeKey, Destination place, Version wanted) {

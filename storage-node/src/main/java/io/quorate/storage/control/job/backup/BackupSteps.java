@@ -14,7 +14,6 @@ import io.quorate.model.catalog.PausingJobs;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.rows.JobPause;
-import io.quorate.storage.background.backup.rows.RoutedRows;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.control.job.step.StepRunner;
 import io.quorate.storage.data.group.Group;
@@ -149,13 +148,14 @@ public final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> 
     /** The pauses of the restored tenants that this group has. */
     private Stream<JobPause> pauses() {
       BackupWork work = job.getOverwrite();
-      return (work.hasScope()
-              ? ShardScopes.routes(view, work.getScope())
-              : RoutedRows.routes(work.getTenant(), groupId, view))
-          .stream()
-              .filter(route -> route.getGroupId().equals(groupId))
-              .map(route -> new JobPause(group, route.getTenantId(), job.getJobId()))
-              .distinct();
+      if (!work.hasScope()) {
+        // Its commit must fail, and not be left out, if the group has lost the tenant.
+        return Stream.of(new JobPause(group, work.getTenant().getTenantId(), job.getJobId()));
+      }
+      return ShardScopes.routes(view, work.getScope()).stream()
+          .filter(route -> route.getGroupId().equals(groupId))
+          .map(route -> new JobPause(group, route.getTenantId(), job.getJobId()))
+          .distinct();
     }
 
     @Override

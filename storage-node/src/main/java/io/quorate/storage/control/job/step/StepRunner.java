@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
+  private static final int PAUSE_THREADS = 8;
 
   protected final LongSupplier nanoTime;
   protected final HistoryNeeds needs;
@@ -50,7 +51,7 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   // Each step has at most one attempt in the queue.
   private final ExecutorService threads;
 
-  /** One for each step whose job has paused a tenant. The limits of running jobs bound them. */
+  /** For the steps whose jobs have paused a tenant, which must not wait for others' copies. */
   private final ExecutorService pauseThreads;
 
   private volatile Runnable reportNow = () -> {};
@@ -149,7 +150,8 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
       LongSupplier nanoTime) {
     this.threads = Executors.newFixedThreadPool(threadCount, new DefaultThreadFactory(name, true));
     this.pauseThreads =
-        Executors.newCachedThreadPool(new DefaultThreadFactory(name + "-paused", true));
+        Executors.newFixedThreadPool(
+            PAUSE_THREADS, new DefaultThreadFactory(name + "-paused", true));
     this.needs = needs;
     this.stopping = stopping;
     this.nanoTime = nanoTime;
