@@ -176,13 +176,13 @@ final class DefinitionFiles {
 
   private Declared<IssuerDefinition> mergeIssuer(
       Declared<IssuerDefinition> first, Declared<IssuerDefinition> added) {
-    if (!first.definition().settings().equals(added.definition().settings())) {
+    IssuerDefinition merged = first.definition().withClaimOf(added.definition());
+    if (!merged.settings().equals(added.definition().withClaimOf(merged).settings())) {
       errors.add(
           "%s: %s is already defined with other settings in %s"
               .formatted(added.place(), added.label(), first.place()));
     }
-    return new Declared<>(
-        first.label(), first.definition().and(added.definition()), first.place(), Map.of());
+    return new Declared<>(first.label(), merged.and(added.definition()), first.place(), Map.of());
   }
 
   /** What is valid, but probably not meant. */

@@ -25,7 +25,7 @@ record IssuerDefinition(
     List<Grant> grants,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Grant> keptGrants) {
   IssuerDefinition {
-    usernameClaim = Objects.requireNonNullElse(usernameClaim, "sub");
+
     scopes = Objects.requireNonNullElse(scopes, List.of());
     grants = Objects.requireNonNullElse(grants, List.of());
     keptGrants = Objects.requireNonNullElse(keptGrants, List.of());
@@ -46,6 +46,23 @@ record IssuerDefinition(
   IssuerDefinition with(List<Grant> granted, List<Grant> kept) {
     return new IssuerDefinition(
         name, url, audience, usernameClaim, singleSignOn, scopes, granted, kept);
+  }
+
+  /**
+   * This issuer with another's name claim, if it has none itself. An omitted claim must not change
+   * the current one, because blocked users would get other names.
+   */
+  IssuerDefinition withClaimOf(@Nullable IssuerDefinition other) {
+    String inherited = other == null ? "sub" : other.usernameClaim;
+    return new IssuerDefinition(
+        name,
+        url,
+        audience,
+        usernameClaim == null ? inherited : usernameClaim,
+        singleSignOn,
+        scopes,
+        grants,
+        keptGrants);
   }
 
   /** This issuer without grants. */

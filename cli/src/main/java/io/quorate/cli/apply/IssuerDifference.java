@@ -39,7 +39,8 @@ record IssuerDifference(
         Grant.missing(Grant.missing(granted, wanted.grants()), wanted.keptGrants()).stream()
             .filter(grant -> prunes || holders.contains(holder(grant)))
             .toList();
-    return new IssuerDifference(current, wanted, removed, Grant.missing(wanted.grants(), granted));
+    return new IssuerDifference(
+        current, wanted.withClaimOf(current), removed, Grant.missing(wanted.grants(), granted));
   }
 
   static IssuerDifference deleting(IssuerDefinition current) {

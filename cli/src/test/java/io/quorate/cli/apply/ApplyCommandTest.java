@@ -75,4 +75,13 @@ final class ApplyCommandTest {
     assertThat(result.err()).contains("tenant shop was purged and created again");
     assertThat(gateway.requests()).doesNotContain(UPDATE);
   }
+
+  @Test
+  void anOmittedNameClaimStaysAsItIs() {
+    gateway.staff("GET /admin/v1/issuers", "{\"items\":[" + ISSUER.replace("sub", "email") + "]}");
+
+    assertThat(apply().code()).isZero();
+
+    assertThat(gateway.lastBody()).contains("ours").doesNotContain("sub");
+  }
 }

@@ -60,6 +60,14 @@ class IssuersTest {
   }
 
   @Test
+  void anOmittedNameClaimStaysAsItIs() {
+    put(CORP);
+
+    assertThat(put(CORP.toBuilder().clearUsernameClaim().build()).getUsernameClaim())
+        .isEqualTo("email");
+  }
+
+  @Test
   void aGrantIsForTheTenantThatHasTheNameNow() {
     IssuerRecord made = put(CORP);
     assertThat(made.getGrants(0).getTenantId()).isEqualTo(7);
