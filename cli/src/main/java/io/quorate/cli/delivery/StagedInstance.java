@@ -9,6 +9,7 @@ import io.quorate.cli.prefix.FollowedPrefix;
 import io.quorate.cli.prefix.RetryTimer;
 import io.quorate.cli.prefix.StateSource;
 import io.quorate.client.QuorateClient;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +21,8 @@ import java.util.function.Supplier;
 
 /**
  * An instance that takes changes in turn. Each step derives one action from the delivery's keys, so
- * a request that fails or has an unknown outcome needs no handling of its own. For one thread.
+ * a request that fails or has an unknown outcome needs no handling of its own, except for a {@link
+ * TurnResult}. For one thread.
  */
 public final class StagedInstance {
   private final String id = UUID.randomUUID().toString();
@@ -34,7 +36,7 @@ public final class StagedInstance {
   private final RetryTimer searches = new RetryTimer();
   private final RetryTimer historyReads = new RetryTimer();
   private Optional<PrefixState> wanted = Optional.empty();
-  private Optional<Turn> unreported = Optional.empty();
+  private Optional<TurnResult> unreported = Optional.empty();
   private String lastWarning = "";
 
   private StagedInstance(
@@ -100,7 +102,7 @@ public final class StagedInstance {
     }
     String failure = "the command has exited with code " + code + " after its check";
     log.accept("warning: the change has failed: " + failure);
-    unreported = Optional.of(new Turn(id, name, state, failure));
+    unreported = Optional.of(TurnResult.afterCheck(new Turn(id, name, state, failure)));
     // Without a turn, nothing but this report holds back the others.
     try {
       reportResult();
@@ -222,8 +224,8 @@ public final class StagedInstance {
       lastWarning = "";
       // The values may be the reason for a stop during the attempt.
       Optional<PrefixState> left = local.leftState();
-      unreported = Optional.of(turn.failed(LocalState.STOPPED));
-      unreported = Optional.of(turn.failed(local.attempt(current, left)));
+      unreported = Optional.of(TurnResult.of(turn.failed(LocalState.STOPPED)));
+      unreported = Optional.of(TurnResult.of(turn.failed(local.attempt(current, left))));
     } else {
       board.update(record -> record.without(turn::equals));
       requests.pause();
@@ -231,7 +233,14 @@ public final class StagedInstance {
   }
 
   private void reportResult() {
-    unreported.ifPresent(result -> board.update(record -> record.ended(result)));
+    try {
+      unreported.ifPresent(result -> board.update(result::applyTo));
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {
+        unreported = unreported.map(TurnResult::afterUnknownOutcome);
+      }
+      throw e;
+    }
     unreported = Optional.empty();
   }
 

@@ -37,6 +37,30 @@ final class DeliveryViewTest {
   }
 
   @Test
+  void aFailureWithAnUnknownOutcomeIsRepeatedOnlyWhileItsTurnIsOpen() {
+    Turn failed = first.failed("503");
+    TurnResult repeated = TurnResult.of(failed).afterUnknownOutcome();
+    DeliveryRecord resumed = begun.ended(failed).without(failed::equals);
+    DeliveryRecord passedElsewhere = resumed.with(second).ended(second);
+
+    assertThat(repeated.applyTo(begun).turns()).containsExactly(failed);
+    assertThat(repeated.applyTo(resumed)).isEqualTo(resumed);
+    assertThat(repeated.applyTo(passedElsewhere)).isEqualTo(passedElsewhere);
+    assertThat(TurnResult.of(failed).applyTo(resumed).turns()).containsExactly(failed);
+  }
+
+  @Test
+  void anExitWithAnUnknownOutcomeIsRepeatedOnlyWhileItsStateCountsAsPassed() {
+    Turn exited = first.failed("exit code 1");
+    TurnResult repeated = TurnResult.afterCheck(exited).afterUnknownOutcome();
+    DeliveryRecord passed = begun.ended(first);
+    DeliveryRecord resumed = passed.ended(exited).without(exited::equals);
+
+    assertThat(repeated.applyTo(passed).turns()).containsExactly(exited);
+    assertThat(repeated.applyTo(resumed)).isEqualTo(resumed);
+  }
+
+  @Test
   void aFailureHaltsOnlyItsStateWhateverOthersReportLater() {
     DeliveryRecord halted = begun.with(second).ended(first.failed("503")).ended(second);
 
