@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.resend;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -86,6 +87,10 @@ final class LossyRelay implements AutoCloseable {
             headers.getFirst("Idempotency-Key"),
             headers.getFirst("If-Match"));
     try (exchange) {
+      if (request.route().equals("GET /v1/watch")) {
+        stream(exchange, copy.build());
+        return;
+      }
       var response = policy.serve(request, () -> send(copy.build()));
       if (response.isPresent()) {
         respond(exchange, response.get());
@@ -95,17 +100,37 @@ final class LossyRelay implements AutoCloseable {
     }
   }
 
+  /** A watch's response has no end, so it is passed on as it arrives, without the policy. */
+  private void stream(HttpExchange exchange, HttpRequest request)
+      throws IOException, InterruptedException {
+    HttpResponse<InputStream> response = http.send(request, BodyHandlers.ofInputStream());
+    try (InputStream body = response.body()) {
+      copyHeaders(exchange, response.headers().map());
+      exchange.sendResponseHeaders(response.statusCode(), 0);
+      exchange.getResponseBody().flush();
+      byte[] buffer = new byte[8_192];
+      for (int length = body.read(buffer); length >= 0; length = body.read(buffer)) {
+        exchange.getResponseBody().write(buffer, 0, length);
+        exchange.getResponseBody().flush();
+      }
+    }
+  }
+
   private Reply send(HttpRequest request) throws IOException, InterruptedException {
     HttpResponse<byte[]> response = http.send(request, BodyHandlers.ofByteArray());
     return new Reply(response.statusCode(), response.headers().map(), response.body());
   }
 
   private static void respond(HttpExchange exchange, Reply response) throws IOException {
-    exchange.getResponseHeaders().putAll(response.headers());
-    exchange.getResponseHeaders().keySet().removeIf(name -> !isEndToEnd(name));
+    copyHeaders(exchange, response.headers());
     byte[] body = response.body();
     exchange.sendResponseHeaders(response.status(), body.length == 0 ? -1 : body.length);
     exchange.getResponseBody().write(body);
+  }
+
+  private static void copyHeaders(HttpExchange exchange, Map<String, List<String>> headers) {
+    exchange.getResponseHeaders().putAll(headers);
+    exchange.getResponseHeaders().keySet().removeIf(name -> !isEndToEnd(name));
   }
 
   private static boolean isEndToEnd(String header) {

@@ -11,6 +11,7 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.main.QuorateCli;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.AdminRequest;
+import io.quorate.internal.v1.MachineRequest;
 import io.quorate.proto.admin.AdminAction;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.error.QuorateException;
@@ -29,15 +30,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.function.ThrowingSupplier;
@@ -46,8 +50,8 @@ import picocli.CommandLine;
 
 /**
  * Loses the response to every command, admin action and library call that changes something.
- * Another client then writes, and that write must survive. {@code calls.txt} and {@link JavaCalls}
- * have the calls, and {@code rival.txt} the other client's writes.
+ * Another client then writes, and that write must survive. {@code calls.txt}, {@link CommandCases}
+ * and {@link JavaCalls} have the calls, and {@code rival.txt} the other client's writes.
  */
 @SlowTest
 @Tag(Suite.CLIENTS)
@@ -122,7 +126,8 @@ final class LostResponseIT {
     List<String> all = commandsOf(QuorateCli.commandLine(Shell.ofProcess())).toList();
     List<String> covered =
         new ArrayList<>(calls.names("commands that change nothing in a cluster"));
-    covered.addAll(calls.names("commands that need more than a cluster"));
+    CommandCases.ALL.forEach(each -> covered.add(each.command()));
+    covered.addAll(callsOfCommands().keySet());
     List<DynamicTest> tests = new ArrayList<>();
     for (String line : calls.lines("commands")) {
       String command = callOf(line);
@@ -130,6 +135,41 @@ final class LostResponseIT {
       tests.add(lose(line, routeOf(line), () -> outcomeOf(run(command))));
     }
     return withCoverage(tests.stream(), covered, all);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> commandsWithTheirOwnTenant() {
+    return CommandCases.ALL.stream()
+        .map(each ->
+            dynamicTest(
+                each.command() + ": " + each.name(),
+                () -> {
+                  String tenant = "case-" + CommandCases.ALL.indexOf(each);
+                  try (CommandCases cases = new CommandCases(cluster, relay, files, tenant)) {
+                    each.body().accept(cases);
+                  }
+                }));
+  }
+
+  @Test
+  void eachCallOfACommandHasACaseOrIsAKnownMachineRequest() {
+    List<String> machineRequests = calls.names("machine requests that are resent");
+    assertThat(machineRequests)
+        .hasSameElementsAs(
+            EnumSet.complementOf(EnumSet.of(MachineRequest.Action.UNRECOGNIZED)).stream()
+                .map(Enum::name)
+                .toList());
+    List<String> known = new ArrayList<>(machineRequests);
+    changingActions().forEach(action -> known.add(action.name()));
+    new JavaCalls(owner, staff, owner, files).all.forEach(call -> known.add(call.method()));
+    callsOfCommands()
+        .forEach((command, used) -> assertThat(used).as(command).isNotEmpty().isSubsetOf(known));
+  }
+
+  private static Map<String, List<String>> callsOfCommands() {
+    return calls.lines("calls of commands").stream()
+        .map(line -> line.split(": ", 2))
+        .collect(Collectors.toMap(parts -> parts[0], parts -> List.of(parts[1].split(" "))));
   }
 
   private static Stream<String> commandsOf(CommandLine parent) {
@@ -162,11 +202,15 @@ final class LostResponseIT {
 
   @TestFactory
   Stream<DynamicTest> adminActions() {
-    List<String> reads = calls.names("admin actions that change nothing");
-    return AdminAction.all().stream()
-        .filter(action -> !action.method().equals("GET") && !reads.contains(action.name()))
+    return changingActions()
         .map(action ->
             lose(action.name(), "", () -> outcomeOf(() -> staff.admin().call(requestOf(action)))));
+  }
+
+  private static Stream<AdminAction<?>> changingActions() {
+    List<String> reads = calls.names("admin actions that change nothing");
+    return AdminAction.all().stream()
+        .filter(action -> !action.method().equals("GET") && !reads.contains(action.name()));
   }
 
   private static AdminRequest<?> requestOf(AdminAction<?> action) throws IOException {
