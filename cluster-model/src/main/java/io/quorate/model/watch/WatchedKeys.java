@@ -8,6 +8,7 @@ import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The target of a watch: a tenant's key or range, and a filter on its changes. Equal targets share
@@ -41,11 +42,12 @@ public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter f
   public ReadOperation.Changes after(
       long revision, int[] shards, long epoch, int maxBytes, int waitMs) {
     return new ReadOperation.Changes(
-        tenantId, shards, epoch, false, revision, start, end, filter, maxBytes, waitMs);
+        tenantId, shards, epoch, false, revision, start, end, filter, maxBytes, waitMs, List.of());
   }
 
   public ReadOperation.Changes fromNow(int[] shards, long epoch) {
-    return new ReadOperation.Changes(tenantId, shards, epoch, true, 0, start, end, filter, 0, 0);
+    return new ReadOperation.Changes(
+        tenantId, shards, epoch, true, 0, start, end, filter, 0, 0, List.of());
   }
 
   /**

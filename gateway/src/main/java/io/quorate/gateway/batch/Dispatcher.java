@@ -44,11 +44,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Dispatcher {
   private static final int SWEEP_MS = 50;
+  private static final long LEADER_SEARCH_NANOS = 3_000_000_000L;
 
   private final GroupBatcher.Shared shared;
   private final GroupBatchers batchers;
   private final TenantLoad load;
   private final LongPolls longPolls;
+  private final RetryBudget retries;
   private final CutRequests cuts;
   private final OnDemandTimer sweeps;
   private final WriteBatches writes = new WriteBatches();
@@ -75,7 +77,12 @@ public final class Dispatcher {
             new BatchCoalescer());
     this.batchers = new GroupBatchers(shared);
     this.load = new TenantLoad(limits, timer);
-    this.longPolls = new LongPolls(nodes, timer);
+    this.longPolls =
+        new LongPolls(
+            nodes,
+            timer,
+            (group, read) -> changes(group, read, timer.nanoTime() + LEADER_SEARCH_NANOS));
+    this.retries = new RetryBudget(timer);
     this.cuts = new CutRequests(nodes, timer);
     this.sweeps =
         new OnDemandTimer(
@@ -348,6 +355,10 @@ public final class Dispatcher {
               .after(pauseMs)
               .compose(now -> retryStale(deadlineNanos, request, attempt + 1));
         });
+  }
+
+  public RetryBudget retries() {
+    return retries;
   }
 
   public LoopTimer timer() {

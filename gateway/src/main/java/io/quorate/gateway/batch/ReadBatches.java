@@ -86,7 +86,10 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
       return OVERHEAD_BYTES + get.key().length;
     }
     if (operation instanceof ReadOperation.Changes changes) {
-      int bounds = changes.start().length + changes.end().length;
+      int bounds =
+          changes.ranges().stream()
+              .mapToInt(keys -> 4 + keys.start().length + keys.end().length)
+              .sum();
       return OVERHEAD_BYTES + bounds + 3 * changes.shards().length;
     }
     if (operation instanceof ReadOperation.FindChanges find) {

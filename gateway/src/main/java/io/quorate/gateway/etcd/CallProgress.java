@@ -1,12 +1,17 @@
 package io.quorate.gateway.etcd;
 
+import io.quorate.gateway.watch.WatchHub;
+import io.quorate.proto.op.ReadResult;
 import io.vertx.core.Future;
 
 /** Connects {@link WatchProgress} to a call and to its tenant's group. */
-record CallProgress(EtcdCall call, TenantStore store) implements WatchProgress.Source {
+record CallProgress(EtcdCall call, TenantStore store, WatchHub hub)
+    implements WatchProgress.Source {
   @Override
   public Future<Long> revision(boolean mayBeRecent) {
-    return mayBeRecent ? store.recentRevision(call.tenantId()) : store.revision(call.tenantId());
+    return mayBeRecent
+        ? store.recentRevision(call.tenantId(), hub.progress(call.tenantId()))
+        : store.watchState(call.tenantId()).map(ReadResult.TenantState::revision);
   }
 
   @Override

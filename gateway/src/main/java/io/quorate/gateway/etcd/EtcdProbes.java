@@ -110,6 +110,6 @@ record EtcdProbes(Callers callers, TenantStore store, BooleanSupplier isReady) {
 
   private Future<Long> read(Principal caller) {
     store.requireServed(caller, callers.tenant(caller.tenantId()));
-    return store.recentRevision(caller.tenantId());
+    return store.recentRevision(caller.tenantId(), null);
   }
 }

@@ -158,7 +158,7 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
   private boolean lacksPrevious(List<RevisionChanges> revisions) {
     return request.getPrevKv()
         && revisions.stream()
-            .anyMatch(one -> one.changes().stream().anyMatch(WatchEvents::lacksPrevious));
+            .anyMatch(one -> one.changes().stream().anyMatch(Change::lacksPreviousValue));
   }
 
   void send(List<Change> changes) {

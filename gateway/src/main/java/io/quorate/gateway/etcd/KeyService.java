@@ -159,9 +159,11 @@ record KeyService(
     SocketAddress remote = call.transport().request().remoteAddress();
     RequestKey unnamed = RequestKey.of(call.principal(), "");
     return store
-        .retried(deadline ->
-            Future.succeededFuture()
-                .compose(now -> transactions.commit(caller, remote, unnamed, txn, deadline)))
+        .retried(
+            call.tenantId(),
+            deadline ->
+                Future.succeededFuture()
+                    .compose(now -> transactions.commit(caller, remote, unnamed, txn, deadline)))
         .map(committed ->
             translation
                 .response(request, committed)

@@ -64,7 +64,9 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
     }
     LeaseGrant grant = new LeaseGrant(seconds * 1_000, request.getID(), null);
     return store
-        .retried(deadline -> leases.grant(RequestKey.of(call.principal(), ""), grant, deadline))
+        .retried(
+            call.tenantId(),
+            deadline -> leases.grant(RequestKey.of(call.principal(), ""), grant, deadline))
         .compose(id -> afterWrite(response(call, id, seconds)));
   }
 
@@ -102,7 +104,8 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
     RequestKey unnamed = RequestKey.of(call.principal(), "");
     long id = LeaseIds.ofEtcd(request.getID());
     return requireRights(call, id)
-        .compose(may -> store.retried(deadline -> leases.revoke(unnamed, id, deadline)))
+        .compose(
+            may -> store.retried(call.tenantId(), deadline -> leases.revoke(unnamed, id, deadline)))
         .compose(deleted ->
             deleted < Limits.MAX_DELETE_STEP
                 ? Future.succeededFuture()
@@ -122,7 +125,9 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
   private Future<LeaseResponse> renew(EtcdCall call, long requestedId) {
     long id = LeaseIds.ofEtcd(requestedId);
     return requireRights(call, id)
-        .compose(may -> store.retried(deadline -> leases.keepAlive(call.tenantId(), id, deadline)))
+        .compose(may ->
+            store.retried(
+                call.tenantId(), deadline -> leases.keepAlive(call.tenantId(), id, deadline)))
         .recover(Problems.on(ErrorCode.LEASE_NOT_FOUND, Future.succeededFuture(0L)))
         .compose(ttlMs -> response(call, requestedId, ttlMs / 1_000));
   }

@@ -25,7 +25,7 @@ record PastChanges(TenantStore store, BufferBudget budget) {
     return inGroups(
             changes,
             change ->
-                !WatchEvents.lacksPrevious(change) || !room.hasRoom(Limits.MAX_VALUE_BYTES)
+                !change.lacksPreviousValue() || !room.hasRoom(Limits.MAX_VALUE_BYTES)
                     ? Future.succeededFuture(change)
                     : store
                         .get(tenantId, change.key(), change.revision() - 1, false)

@@ -26,6 +26,7 @@ import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.gateway.watch.NextChange;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.model.access.Authorizer;
 import io.quorate.model.watch.WatchedKeys;
@@ -222,7 +223,21 @@ record QueueService(
           : Future.succeededFuture(false);
     }
     WatchedKeys before = WatchedKeys.ofKey(call.tenantId(), keys.get(1).key(), DELETIONS);
-    return NextChange.of(hub, call, before, found.revision()).map(true);
+    return nextChange(call, before, found.revision()).map(true);
+  }
+
+  /** As {@link NextChange#revision}, but it fails when the call is over. */
+  private Future<Long> nextChange(EtcdCall call, WatchedKeys keys, long after) {
+    NextChange wait =
+        NextChange.await(
+            hub,
+            keys,
+            after,
+            () -> Authorizer.requireRead(call.principal(), keys.start(), keys.end()),
+            () -> {});
+    Runnable abort = () -> wait.fail(EtcdError.STOPPED.exception());
+    call.responses().whenOver(abort);
+    return wait.revision().andThen(_ -> call.responses().cancel(abort));
   }
 
   /** Removes the key of a caller that has stopped waiting, so that it does not block others. */
@@ -369,7 +384,7 @@ record QueueService(
       return Loops.whileTrue(() ->
           oldest(call, queue, revision)
               .compose(this::send)
-              .compose(read -> NextChange.of(hub, call, keys, read))
+              .compose(read -> nextChange(call, keys, read))
               .recover(Problems.on(ErrorCode.REVISION_COMPACTED, Future.succeededFuture(0L)))
               .onSuccess(changed -> revision = changed)
               .map(true));

@@ -7,6 +7,7 @@ import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.gateway.watch.FeedProgress;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.access.Principal;
 import io.quorate.model.catalog.EtcdTenants;
@@ -21,6 +22,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +53,16 @@ final class TenantStore {
     long emptyAt;
     @Nullable Future<Long> recent;
     long recentNanos;
+
+    /**
+     * The revision that a watch's read has last returned, and what its feed had not seen before.
+     */
+    long revision;
+
+    long checkedUpTo = -1;
+
+    Future<?> watchRead = Future.succeededFuture();
+    @Nullable Promise<ReadResult.TenantState> nextWatchRead;
   }
 
   TenantStore(DataPlane plane) {
@@ -127,13 +139,40 @@ final class TenantStore {
     return state(tenantId, false).map(ReadResult.TenantState::revision);
   }
 
-  /** As {@link #revision}, but the callers of one second share a read. */
-  Future<Long> recentRevision(int tenantId) {
+  /** As {@link #state}, but a tenant's watches have one read in flight, and share the next one. */
+  Future<ReadResult.TenantState> watchState(int tenantId) {
     Tenant tenant = tenant(tenantId);
+    if (tenant.nextWatchRead != null) {
+      return tenant.nextWatchRead.future();
+    }
+    Promise<ReadResult.TenantState> next = Promise.promise();
+    tenant.nextWatchRead = next;
+    tenant.watchRead.onComplete(_ -> {
+      tenant.nextWatchRead = null;
+      tenant.watchRead = next.future();
+      state(tenantId, true).onSuccess(state -> tenant.revision = state.revision()).onComplete(next);
+    });
+    return next.future();
+  }
+
+  /**
+   * The revision for progress notifications that nobody has requested. It is read only if the
+   * tenant's feed can't tell it, and then at most once a second.
+   */
+  Future<Long> recentRevision(int tenantId, @Nullable FeedProgress feed) {
+    Tenant tenant = tenant(tenantId);
+    if (feed != null && feed.unseenUpTo() == tenant.checkedUpTo) {
+      return Future.succeededFuture(Math.max(tenant.revision, feed.lastChange()));
+    }
     Future<Long> recent = tenant.recent;
     if (recent == null
         || (recent.isComplete() && plane.nanoTime() - tenant.recentNanos > RECENT_NANOS)) {
-      recent = revision(tenantId);
+      recent =
+          watchState(tenantId)
+              .map(state -> {
+                tenant.checkedUpTo = feed == null ? -1 : feed.unseenUpTo();
+                return state.revision();
+              });
       tenant.recent = recent;
       tenant.recentNanos = plane.nanoTime();
     }
@@ -218,17 +257,21 @@ final class TenantStore {
 
   <R extends ReadResult> Future<R> read(
       Class<R> success, int tenantId, LongFunction<ReadOperation> read) {
-    return retried(deadline ->
-        dispatcher
-            .read(tenantId, 0, read, deadline)
-            .map(result -> Refusals.expect(success, result)));
+    return retried(
+        tenantId,
+        deadline ->
+            dispatcher
+                .read(tenantId, 0, read, deadline)
+                .map(result -> Refusals.expect(success, result)));
   }
 
   <R extends Outcome> Future<R> write(Class<R> success, WriteOrigin origin, Operation operation) {
-    return retried(deadline ->
-        dispatcher
-            .write(origin, operation, deadline)
-            .map(outcome -> Refusals.expect(success, outcome)));
+    return retried(
+        origin.tenantId(),
+        deadline ->
+            dispatcher
+                .write(origin, operation, deadline)
+                .map(outcome -> Refusals.expect(success, outcome)));
   }
 
   /** Returns the tenant's revision after the change. */
@@ -241,16 +284,17 @@ final class TenantStore {
   }
 
   /** Makes attempts, each with the same deadline, while they are rejected without effect. */
-  <T> Future<T> retried(LongFunction<Future<T>> attempt) {
-    return retried(attempt, plane.deadline(), 0);
+  <T> Future<T> retried(int tenantId, LongFunction<Future<T>> attempt) {
+    return retried(tenantId, attempt, plane.deadline(), 0);
   }
 
-  private <T> Future<T> retried(LongFunction<Future<T>> attempt, long deadlineNanos, int failures) {
+  private <T> Future<T> retried(
+      int tenantId, LongFunction<Future<T>> attempt, long deadlineNanos, int failures) {
     return attempt
         .apply(deadlineNanos)
         .recover(failure -> {
           ErrorCode code = Problems.codeOf(failure);
-          int pauseMs = dispatcher.timer().backoffMs(failures);
+          int pauseMs = code.retryable() ? dispatcher.retries().delayMs(tenantId, failures) : 0;
           if (code == ErrorCode.STALE_EPOCH) {
             dispatcher.routing().suspectStale();
           }
@@ -258,7 +302,8 @@ final class TenantStore {
               || deadlineNanos - plane.nanoTime() < TimeUnit.MILLISECONDS.toNanos(pauseMs)) {
             return Future.failedFuture(failure);
           }
-          return after(pauseMs).compose(paused -> retried(attempt, deadlineNanos, failures + 1));
+          return after(pauseMs)
+              .compose(paused -> retried(tenantId, attempt, deadlineNanos, failures + 1));
         });
   }
 

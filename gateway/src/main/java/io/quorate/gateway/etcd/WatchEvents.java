@@ -16,11 +16,6 @@ import java.util.List;
 final class WatchEvents {
   private WatchEvents() {}
 
-  /** Whether a change's previous value was requested and left out, as in a large deletion. */
-  static boolean lacksPrevious(Change change) {
-    return change.previous() != null && !change.hasPreviousValue();
-  }
-
   static Event event(Change change) {
     Entry put = change.put();
     Entry previous = change.previous();

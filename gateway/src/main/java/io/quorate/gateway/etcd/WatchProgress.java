@@ -21,7 +21,7 @@ final class WatchProgress {
 
   /** The stream, and its tenant. */
   interface Source {
-    /** Reads the tenant's revision; a recent one may be a second old. */
+    /** Reads the tenant's revision; a recent one may lag a little. */
     Future<Long> revision(boolean mayBeRecent);
 
     Future<Void> after(long delayMs);
@@ -187,7 +187,9 @@ final class WatchProgress {
                 .forEach(watch -> notify(watch, read.result(), Math.max(1, watch.reported())));
           } else if (read.failed()
               && needsLeader
-              && Problems.codeOf(read.cause()) != ErrorCode.OVERLOADED) {
+              && Problems.codeOf(read.cause()) == ErrorCode.UNAVAILABLE) {
+            // The read has looked for a leader until its deadline. One that is only late fails
+            // otherwise.
             source.fail(EtcdError.NO_LEADER.exception());
           }
           return Future.succeededFuture();

@@ -9,6 +9,7 @@ import io.quorate.gateway.etcd.rpc.CallTransport;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.etcd.rpc.Responses;
+import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.ProblemException;
 import io.quorate.gateway.problem.Problems;
@@ -40,6 +41,12 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
   /** The id in responses that concern no single watch. */
   static final long NO_WATCH = -1;
 
+  /** How many requests for watches can wait for one read of the tenant's state. */
+  private static final int MAX_PENDING_CREATES = 128;
+
+  /** The heap that such a request takes, apart from its keys. */
+  private static final int PENDING_BYTES = 512;
+
   /** What the streams of an event loop share. */
   record Shared(TenantStore store, WatchHub hub, DelayingAdmission admission, int progressMs) {
     void bind(List<Endpoint<?>> all) {
@@ -60,12 +67,18 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
   private final WatchProgress progress;
   private long nextId;
 
+  /** Completes when all requests so far are handled. */
+  private Future<?> handled = Future.succeededFuture();
+
+  private int pendingCreates;
+
   private WatchStream(Shared shared, EtcdCall call) {
     this.shared = shared;
     this.store = shared.store();
     this.call = call;
     this.past = new PastChanges(store, shared.hub().budget());
-    this.progress = new WatchProgress(new CallProgress(call, store), watches.values());
+    this.progress =
+        new WatchProgress(new CallProgress(call, store, shared.hub()), watches.values());
     call.responses().beforeStop(progress::finish);
     call.responses().whenOver(() -> List.copyOf(watches.keySet()).forEach(this::remove));
     progress.start(shared.progressMs(), call.transport().needsLeader());
@@ -94,15 +107,35 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
 
   @Override
   public Future<?> apply(WatchRequest request) {
+    if (!request.hasCreateRequest()) {
+      return handled.compose(_ -> control(request));
+    }
+    Future<ReadResult.TenantState> read = store.watchState(call.tenantId());
+    handled =
+        handled.compose(_ -> read).compose(state -> create(request.getCreateRequest(), state));
+    BufferBudget.Share room = shared.hub().budget().of(call.tenantId());
+    long bytes = PENDING_BYTES + request.getSerializedSize();
+    if (pendingCreates == MAX_PENDING_CREATES || !room.reserve(bytes)) {
+      return handled;
+    }
+    pendingCreates++;
+    handled
+        .onFailure(call.responses()::stop)
+        .onComplete(_ -> {
+          pendingCreates--;
+          room.release(bytes);
+        });
+    return Future.succeededFuture();
+  }
+
+  private Future<?> control(WatchRequest request) {
     if (request.hasProgressRequest()) {
       progress.request();
-    } else if (request.hasCreateRequest()) {
-      return create(request.getCreateRequest());
     } else if (request.hasCancelRequest() && remove(request.getCancelRequest().getWatchId())) {
       long id = request.getCancelRequest().getWatchId();
       return store
-          .revision(call.tenantId())
-          .compose(now -> send(call.watchResponse(now, id).setCanceled(true)));
+          .watchState(call.tenantId())
+          .compose(now -> send(call.watchResponse(now.revision(), id).setCanceled(true)));
     }
     return Future.succeededFuture();
   }
@@ -119,28 +152,24 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     return watch != null;
   }
 
-  private Future<?> create(WatchCreateRequest request) {
-    return store
-        .state(call.tenantId(), request.getStartRevision() > 0)
-        .compose(state -> {
-          WatchedKeys keys;
-          Runnable quota;
-          try {
-            keys = checked(request);
-            quota = shared.admission().requireWatch(call.tenantId());
-          } catch (EtcdException | QuorateException e) {
-            if (EtcdError.NO_LEADER.matches(e)) {
-              // Clients retry a stream that fails, but not a watch that is cancelled.
-              return Future.failedFuture(e);
-            }
-            return send(
-                call.watchResponse(state.revision(), NO_WATCH)
-                    .setCreated(true)
-                    .setCanceled(true)
-                    .setCancelReason(reason(e)));
-          }
-          return start(request, keys, quota, state);
-        });
+  private Future<Void> create(WatchCreateRequest request, ReadResult.TenantState state) {
+    WatchedKeys keys;
+    Runnable quota;
+    try {
+      keys = checked(request);
+      quota = shared.admission().requireWatch(call.tenantId());
+    } catch (EtcdException | QuorateException e) {
+      if (EtcdError.NO_LEADER.matches(e)) {
+        // Clients retry a stream that fails, but not a watch that is cancelled.
+        return Future.failedFuture(e);
+      }
+      return send(
+          call.watchResponse(state.revision(), NO_WATCH)
+              .setCreated(true)
+              .setCanceled(true)
+              .setCancelReason(reason(e)));
+    }
+    return start(request, keys, quota, state);
   }
 
   private WatchedKeys checked(WatchCreateRequest request) {
@@ -248,11 +277,11 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
             ProblemException.membersOf(why).getLong("compact_revision", Long.MAX_VALUE - 1);
         EtcdWatch watch = watches.get(id);
         store
-            .revision(call.tenantId())
+            .watchState(call.tenantId())
             .onComplete(
                 now -> {
                   if (watches.get(id) == watch) {
-                    compacted(id, Math.min(readableAfter + 1, now));
+                    compacted(id, Math.min(readableAfter + 1, now.revision()));
                   }
                 },
                 call.responses()::stop);
@@ -262,9 +291,13 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
         var _ = send(call.watchResponse(0, id).setCanceled(true).setCancelReason(reason(why)));
       }
       default -> {
+        // Clients resume after this. A missing leader is reported with the progress.
         var _ =
             call.responses()
-                .stop(new EtcdException(GrpcStatus.UNAVAILABLE, EtcdError.of(why).text()));
+                .stop(
+                    EtcdError.resumable(
+                        new EtcdException(GrpcStatus.UNAVAILABLE, EtcdError.of(why).text()),
+                        false));
       }
     }
   }

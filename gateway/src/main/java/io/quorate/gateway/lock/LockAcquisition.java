@@ -1,10 +1,10 @@
 package io.quorate.gateway.lock;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.gateway.watch.NextChange;
 import io.quorate.model.kv.KeyOperation;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -16,6 +16,7 @@ import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.Queue.Standing;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,8 +69,8 @@ final class LockAcquisition {
    */
   private boolean mayHold;
 
-  /** Whether it is currently watching its predecessor. */
-  private boolean isWaiting;
+  /** Null unless it is watching its predecessor. */
+  private @Nullable NextChange waiting;
 
   private boolean hasWaited;
 
@@ -223,7 +224,7 @@ final class LockAcquisition {
         giveUp(new HeldException(options.name().kind(), waits.holder(), waits.ahead()));
       } else {
         hasWaited = true;
-        isWaiting = true;
+
         follow(waits.before(), snapshot.revision());
       }
     }
@@ -251,50 +252,44 @@ final class LockAcquisition {
     return plane.nanoTime() - waitUntilNanos >= 0;
   }
 
-  /** Long polls until the predecessor's key is deleted; no other entry affects its turn. */
+  /** Waits until the predecessor's key is deleted; no other entry affects its turn. */
   private void follow(Candidate before, long revision) {
-    queues
-        .awaitDeletion(tenantId, before.key(), revision)
-        .onComplete(
-            result -> {
-              if (result instanceof ReadResult.Changed changed) {
-                failures = 0;
-                if (changed.changes().isEmpty()) {
-                  checkOwnPlace(before, changed.upTo());
-                } else if (stopWaiting()) {
-                  look();
-                }
-              } else if (stopWaiting()) {
-                // The history is compacted or the shard has moved: reread the queue.
-                later(this::look);
-              }
-            },
-            failure -> later(() -> followStill(before, revision)));
+    NextChange wait = queues.awaitDeletion(tenantId, before.key(), revision, this::checkOwnPlace);
+    waiting = wait;
+    wait.revision()
+        .onComplete(deletion -> {
+          if (!wait.equals(waiting)) {
+            return;
+          }
+          waiting = null;
+          if (deletion.succeeded() && deletion.result() != 0) {
+            failures = 0;
+            look();
+          } else {
+            // The queue shows what was missed, or its read fails for the same reason.
+            later(this::look);
+          }
+        });
   }
 
-  private void followStill(Candidate before, long revision) {
-    if (isWaiting) {
-      follow(before, revision);
-    }
-  }
-
-  /** Checks that its own key still exists, since the long poll covers only the predecessor. */
-  private void checkOwnPlace(Candidate before, long revision) {
+  /** Checks that its own key still exists, since the watch covers only the predecessor. */
+  private void checkOwnPlace() {
     dispatcher
         .get(tenantId, options.name().key(leaseId), 0, true, false, plane.deadline())
-        .onComplete(result -> {
-          if (result.result() instanceof ReadResult.Absent && stopWaiting()) {
+        .onSuccess(result -> {
+          if (result instanceof ReadResult.Absent && stopWaiting()) {
             lost();
-          } else {
-            followStill(before, revision);
           }
         });
   }
 
   private boolean stopWaiting() {
-    boolean wasWaiting = isWaiting;
-    isWaiting = false;
-    return wasWaiting;
+    NextChange wait = waiting;
+    waiting = null;
+    if (wait != null) {
+      wait.fail(ErrorCode.UNAVAILABLE.error("the call has stopped waiting"));
+    }
+    return wait != null;
   }
 
   /** Retries after a retryable failure until the wait times out. */
@@ -307,8 +302,7 @@ final class LockAcquisition {
   }
 
   private void later(Runnable step) {
-    LoopTimer timer = dispatcher.timer();
-    timer.schedule(timer.backoffMs(failures++), step);
+    dispatcher.timer().schedule(dispatcher.retries().delayMs(tenantId, failures++), step);
   }
 
   /** Called periodically, instead of per-call timers that would outlive the call. */
@@ -443,7 +437,7 @@ final class LockAcquisition {
 
   private void finish() {
     over = true;
-    isWaiting = false;
+    stopWaiting();
     queues.forget(this);
   }
 }

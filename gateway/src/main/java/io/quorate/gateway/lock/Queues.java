@@ -8,12 +8,11 @@ import io.quorate.gateway.kv.Lifetimes;
 import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.QueueKind;
+import io.quorate.gateway.watch.NextChange;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.model.access.Authorizer;
 import io.quorate.model.access.Principal;
 import io.quorate.model.kv.KeyOperation;
-import io.quorate.model.routing.ShardLayout;
-import io.quorate.model.routing.TenantRoute.GroupShards;
 import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -55,8 +54,7 @@ public final class Queues {
   private static final int MAX_SHOWN = 1_000;
 
   private static final int TICK_MS = 50;
-  private static final int LEAST_POLL_MS = 12_000;
-  private static final int POLL_BYTES = 1 << 10;
+
   private static final ChangeFilter DELETIONS = new ChangeFilter(false, true, false);
 
   private final DataPlane plane;
@@ -254,19 +252,10 @@ public final class Queues {
         .map(found -> new Candidate(place.leaseId(), found.entry()));
   }
 
-  /** Long polls for a key's deletion after a revision; returns no changes on timeout. */
-  Future<ReadResult> awaitDeletion(int tenantId, byte[] key, long revision) {
-    WatchedKeys watched = WatchedKeys.ofKey(tenantId, key, DELETIONS);
-    int waitMs = LEAST_POLL_MS + dispatcher().timer().random(LEAST_POLL_MS);
-    return Future.succeededFuture(dispatcher().routing())
-        .compose(routing -> {
-          ShardLayout layout = watched.layout(routing.table());
-          GroupShards part = layout.groups().get(0);
-          return dispatcher()
-              .awaitChanges(
-                  part.group(),
-                  watched.after(revision, part.shards(), layout.epoch(), POLL_BYTES, waitMs));
-        });
+  /** Waits for a key's deletion after a revision. The caller checks its own rights meanwhile. */
+  NextChange awaitDeletion(int tenantId, byte[] key, long revision, Runnable heartbeat) {
+    return NextChange.await(
+        hub, WatchedKeys.ofKey(tenantId, key, DELETIONS), revision, () -> {}, heartbeat);
   }
 
   /** Maps a group's rejection of a write under a lease to an error. */

@@ -94,7 +94,8 @@ record RevertTimes(Dispatcher dispatcher, long timeoutNanos) {
             RevertWorks.end(scope),
             ChangeFilter.ALL,
             1,
-            0);
+            0,
+            List.of());
     return dispatcher
         .changes(part.group(), read, deadlineNanos)
         .compose(result -> {

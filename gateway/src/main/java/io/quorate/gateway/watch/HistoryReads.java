@@ -9,6 +9,7 @@ import io.quorate.model.watch.Positions;
 import io.quorate.model.watch.WatchCursor;
 import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadResult;
 import io.vertx.core.AsyncResult;
@@ -111,6 +112,18 @@ final class HistoryReads {
     this.slots = new ReadSlots(dispatcher.timer(), timeoutNanos);
   }
 
+  /** The deadline of a read that begins now. */
+  long deadline() {
+    return dispatcher.timer().nanoTime() + timeoutNanos;
+  }
+
+  /** Whether a response may have been cut at a size limit, so that more changes may follow. */
+  static boolean isFull(ReadResult.Changed changed, int pageBytes) {
+    return changed.bytes() >= pageBytes / 2
+        || changed.changes().size() >= Limits.MAX_CHANGES / 2
+        || changed.parts().size() >= Limits.MAX_CHANGES / 2;
+  }
+
   /** Reads the changes after a position; the response may start earlier. */
   Future<Response> read(WatchedKeys keys, WatchCursor cursor, int part) {
     GroupShards route = cursor.layout().groups().get(part);
@@ -123,7 +136,9 @@ final class HistoryReads {
   }
 
   /** Reads a group's current revision. Only a read that has not been sent yet can be shared. */
-  Future<ReadResult> now(WatchedKeys keys, GroupShards route, long epoch, long deadlineNanos) {
+  Future<ReadResult> now(int tenantId, GroupShards route, long epoch) {
+    WatchedKeys keys = WatchedKeys.ofPrefix(tenantId, new byte[0], ChangeFilter.ALL);
+    long deadlineNanos = deadline();
     Source source = new Source(keys, route.groupId(), IntBuffer.wrap(route.shards()), epoch);
     Future<ReadResult> queued = unsent.get(source);
     if (queued != null) {
@@ -193,9 +208,7 @@ final class HistoryReads {
     Scanner scan =
         Scanner.begin(
             dispatcher, keys.tenantId(), new ScanRange(keys.start(), end, true, false), false);
-    return scan.next(
-            new Scanner.Budget(
-                1, PAGE_BYTES, dispatcher.timer().nanoTime() + timeoutNanos, timeoutNanos))
+    return scan.next(new Scanner.Budget(1, PAGE_BYTES, deadline(), timeoutNanos))
         .map(row -> scan.revisions());
   }
 
@@ -224,7 +237,7 @@ final class HistoryReads {
                     .changes(
                         route.group(),
                         source.keys().after(after, route.shards(), source.epoch(), PAGE_BYTES, 0),
-                        dispatcher.timer().nanoTime() + timeoutNanos)
+                        deadline())
                     // The read keeps its slot meanwhile, which bounds the pages that wait.
                     .compose(result -> inTurn(source, waiters, result).map(result)))
         .map(result -> new Response(after, result))

@@ -9,8 +9,8 @@ public interface OpenWatch {
   Positions position();
 
   /**
-   * Makes the position catch up with the groups soon. Otherwise it moves only with a change of the
-   * watched keys, or when a long poll times out.
+   * Makes the position catch up with the groups soon. Otherwise it moves only with a change that
+   * its feed follows, or when a long poll times out.
    *
    * @return completes when the groups have responded; the position may follow a moment later
    */

@@ -8,12 +8,14 @@ import io.quorate.gateway.fair.SharedLimit;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.WatchState;
+import io.quorate.model.routing.ShardLayout;
 import io.quorate.model.routing.TenantRoute;
 import io.quorate.model.watch.Positions;
 import io.quorate.model.watch.WatchStart;
 import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.ChangeFilter;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
 import java.util.ArrayList;
@@ -22,13 +24,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches of one event loop, and the shared broadcasts that notify them. On its event loop
+ * All watches of one event loop, and the feeds and broadcasts that notify them. On its event loop
  * only.
  */
 public final class WatchHub {
@@ -42,8 +45,9 @@ public final class WatchHub {
   private final SharedLimit limit;
   private final IntPredicate mayReceive;
   private final HistoryReads history;
+  private final Feeds feeds;
   private final GatewayMetrics metrics;
-  private final long timeoutNanos;
+
   private final long heartbeatNanos;
   private final Map<WatchedKeys, WatchBroadcast> broadcasts = new HashMap<>();
   private final Set<Watcher> watchers = new LinkedHashSet<>();
@@ -75,8 +79,8 @@ public final class WatchHub {
     this.budget = budget;
     this.limit = limit;
     this.mayReceive = mayReceive;
-    this.timeoutNanos = timeoutMs * 1_000_000;
-    this.history = new HistoryReads(dispatcher, loop, timeoutNanos);
+    this.history = new HistoryReads(dispatcher, loop, timeoutMs * 1_000_000);
+    this.feeds = new Feeds(dispatcher, history);
     dispatcher.timer().schedule(TICK_MS, this::tick);
   }
 
@@ -119,7 +123,7 @@ public final class WatchHub {
     } catch (QuorateException full) {
       return Future.failedFuture(full);
     }
-    return new WatchOpening(keys, dispatcher, history, timeoutNanos)
+    return new WatchOpening(keys, dispatcher, history, feeds)
         .open(start)
         .onFailure(failure -> limit.release(keys.tenantId()))
         .map(opened -> {
@@ -139,6 +143,17 @@ public final class WatchHub {
       }
     });
     return changes;
+  }
+
+  /** What the feed of a tenant with one shard knows; null without a feed that reaches its group. */
+  public @Nullable FeedProgress progress(int tenantId) {
+    TenantRoute tenant = dispatcher.routing().table().find(tenantId);
+    WatchedKeys all = WatchedKeys.ofPrefix(tenantId, new byte[0], ChangeFilter.ALL);
+    return tenant == null ? null : feeds.progress(all, tenant.layout(all.start(), all.end()));
+  }
+
+  Feeds feeds() {
+    return feeds;
   }
 
   HistoryReads history() {
@@ -181,12 +196,15 @@ public final class WatchHub {
     }
   }
 
-  /** Position of the broadcast for a watcher's keys; null without one over the same groups. */
-  @Nullable Positions liveAt(Watcher watcher) {
-    WatchBroadcast broadcast = broadcasts.get(watcher.keys());
-    return broadcast == null || broadcast.epoch() != watcher.cursor().layout().epoch()
-        ? null
-        : broadcast.at();
+  /**
+   * The revision that a watch must reach in one group to join; empty if nothing follows its keys
+   * there.
+   */
+  OptionalLong liveAt(WatchedKeys keys, ShardLayout layout, int part) {
+    WatchBroadcast broadcast = broadcasts.get(keys);
+    return broadcast == null || broadcast.epoch() != layout.epoch()
+        ? feeds.position(keys, layout, part)
+        : OptionalLong.of(broadcast.at().at(part));
   }
 
   /** Whether shards of a watcher's tenant have moved since it looked them up. */
@@ -207,18 +225,16 @@ public final class WatchHub {
     }
     WatchBroadcast fresh =
         new WatchBroadcast(
-            keys, watcher.cursor(), dispatcher, loop, budget, () -> broadcasts.remove(keys));
+            keys,
+            watcher.cursor(),
+            feeds,
+            dispatcher.timer(),
+            loop,
+            budget,
+            () -> broadcasts.remove(keys));
     broadcasts.put(keys, fresh);
-    dispatcher.timer().soon(fresh::start);
-    return fresh.join(watcher);
-  }
 
-  /** Ends the long polls of a watcher's broadcast. A watcher without one is reading anyway. */
-  Future<?> endPolls(Watcher watcher) {
-    WatchBroadcast broadcast = broadcasts.get(watcher.keys());
-    return broadcast == null
-        ? Future.succeededFuture()
-        : broadcast.endPolls(dispatcher.timer().nanoTime() + timeoutNanos);
+    return fresh.join(watcher);
   }
 
   void remove(Watcher watcher) {

@@ -18,23 +18,18 @@ import java.util.stream.IntStream;
  * The first reads of a watch, which find its groups and show whether it can start. On its event
  * loop only.
  */
-record WatchOpening(
-    WatchedKeys keys, Dispatcher dispatcher, HistoryReads history, long timeoutNanos) {
+record WatchOpening(WatchedKeys keys, Dispatcher dispatcher, HistoryReads history, Feeds feeds) {
   /** A watch's start, and each group's first changes. */
   record Opened(WatchCursor cursor, List<HistoryReads.Response> first) {}
 
   Future<Opened> open(WatchStart start) {
     return dispatcher.retryStale(
-        deadline(),
+        history.deadline(),
         () -> {
           RoutingTable table = dispatcher.routing().table();
           keys.requireSupported(table);
           return attempt(keys.layout(table), start);
         });
-  }
-
-  private long deadline() {
-    return dispatcher.timer().nanoTime() + timeoutNanos;
   }
 
   private Future<Opened> attempt(ShardLayout layout, WatchStart start) {
@@ -46,7 +41,13 @@ record WatchOpening(
       return beforeMove(layout, from);
     }
     try {
-      return from(WatchCursor.of(layout, start));
+      WatchCursor cursor = WatchCursor.of(layout, start);
+      // A further group may come from a move that this gateway has not learnt of. Only the groups
+      // know.
+      return from(
+          cursor,
+          start instanceof WatchStart.Resume(String token)
+              && !layout.groupIds().containsAll(Positions.parse(token).keySet()));
     } catch (QuorateException unfit) {
       // The start may fit routes that this gateway does not have yet. The groups know that.
       return fromNow(layout).compose(current -> Future.failedFuture(unfit));
@@ -62,7 +63,7 @@ record WatchOpening(
         .compose(response ->
             response.result() instanceof ReadResult.Compacted compacted
                     && compacted.compactRevision() == adoptedAt
-                ? from(atFormerOwner(layout, from))
+                ? from(atFormerOwner(layout, from), true)
                 : Future.succeededFuture(
                     checked(new WatchCursor(layout, at.with(0, adoptedAt)), List.of(response))));
   }
@@ -77,10 +78,13 @@ record WatchOpening(
     }
   }
 
-  private Future<Opened> from(WatchCursor cursor) {
+  private Future<Opened> from(WatchCursor cursor, boolean needsGroups) {
     return Future.all(
             IntStream.range(0, cursor.at().count())
-                .mapToObj(part -> history.read(keys, cursor, part))
+                .mapToObj(part ->
+                    needsGroups
+                        ? history.read(keys, cursor, part)
+                        : feeds.read(keys, cursor, part, cursor.at().at(part)))
                 .toList())
         .map(all -> checked(cursor, all.list()));
   }
@@ -88,7 +92,7 @@ record WatchOpening(
   private Future<Opened> fromNow(ShardLayout layout) {
     return Future.all(
             layout.groups().stream()
-                .map(route -> history.now(keys, route, layout.epoch(), deadline()))
+                .map(route -> history.now(keys.tenantId(), route, layout.epoch()))
                 .toList())
         .map(all -> {
           List<ReadResult> results = all.list();

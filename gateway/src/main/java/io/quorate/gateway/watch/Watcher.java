@@ -1,5 +1,7 @@
 package io.quorate.gateway.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.model.routing.ShardLayout;
 import io.quorate.model.watch.Positions;
@@ -7,7 +9,6 @@ import io.quorate.model.watch.WatchCursor;
 import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadResult;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
@@ -47,7 +48,7 @@ final class Watcher implements OpenWatch {
   private final Dispatcher dispatcher;
   private boolean[] caughtUp;
 
-  /** The client's position; null while it equals the position of its batch. */
+  /** The client's position; null unless it is alone, or has joined its batch from further ahead. */
   private @Nullable Positions own;
 
   private @Nullable WatcherBatch batch;
@@ -108,7 +109,7 @@ final class Watcher implements OpenWatch {
     resume();
   }
 
-  /** Leaves a broadcast whose shards have moved, or whose position was compacted. */
+  /** Leaves a broadcast that can't continue, such as one whose shards have moved. */
   void continueAlone() {
     guard(() -> {
       leaveBatch();
@@ -123,18 +124,16 @@ final class Watcher implements OpenWatch {
 
   @Override
   public Future<?> advance() {
-    return hub.endPolls(this);
+    // A watcher without a batch is reading anyway.
+    return batch == null ? Future.succeededFuture() : batch.advance();
   }
 
   @Override
   public Positions position() {
-    if (own != null) {
-      return own;
-    }
     if (batch == null) {
-      throw new IllegalStateException("a watch without a position");
+      return requireNonNull(own);
     }
-    return batch.at();
+    return own == null ? batch.at() : own.farthest(batch.at());
   }
 
   /** Starts the watch with the history that was read when it was opened. */
@@ -160,7 +159,7 @@ final class Watcher implements OpenWatch {
       // Other watchers that shared this read may have used up the buffer budget.
       return;
     }
-    caughtUp[part] = !isFull(changed);
+    caughtUp[part] = !HistoryReads.isFull(changed, HistoryReads.PAGE_BYTES);
     WatchPage page = response.page(part, changed, position());
     if (!page.isEmpty()) {
       send(page);
@@ -169,13 +168,6 @@ final class Watcher implements OpenWatch {
     if (!layout.isCurrent()) {
       moveTo(cursor().settled());
     }
-  }
-
-  /** Whether a response may have been cut at a size limit, so that more changes may follow. */
-  private static boolean isFull(ReadResult.Changed changed) {
-    return changed.bytes() >= HistoryReads.PAGE_BYTES / 2
-        || changed.changes().size() >= Limits.MAX_CHANGES / 2
-        || changed.parts().size() >= Limits.MAX_CHANGES / 2;
   }
 
   private void send(WatchPage page) {
@@ -203,7 +195,7 @@ final class Watcher implements OpenWatch {
       }
       return;
     }
-    WatchPage rest = page.seenFrom(mine);
+    WatchPage rest = page.seenFrom(mine.farthest(page.before()));
     if (!rest.isEmpty()) {
       send(rest);
     }
@@ -212,7 +204,7 @@ final class Watcher implements OpenWatch {
 
   private void fallBehind(Positions delivered) {
     WatcherBatch left = batch;
-    own = own == null ? delivered : own;
+    own = own == null ? delivered : own.farthest(delivered);
     batch = null;
     Arrays.fill(caughtUp, false);
     if (left != null) {
@@ -221,33 +213,41 @@ final class Watcher implements OpenWatch {
     catchUp();
   }
 
-  /**
-   * Reads the history until it reaches the broadcast, or without one the groups' latest changes.
-   */
+  /** Reads the history until it reaches the feeds, or without one a group's latest changes. */
   private void catchUp() {
     if (ended || waiting) {
       return;
     }
-    if (sink.isFull()) {
+    if (sink.isFull() || !hub.maySend(keys.tenantId())) {
       waiting = true;
-      sink.whenDrained(this::resume);
+      // A feed that began at an old position would delay the watches that join it.
+      Arrays.fill(caughtUp, false);
+      if (sink.isFull()) {
+        sink.whenDrained(this::resume);
+      } else {
+        hub.whenUnthrottled(this);
+      }
       return;
     }
-    if (!hub.maySend(keys.tenantId())) {
-      waiting = true;
-      hub.whenUnthrottled(this);
+    if (!layout.isCurrent()) {
+      read(cursor().drainingPart(), 0);
       return;
     }
-    int part = nextPart();
-    if (part < 0 && hub.isOutdated(this)) {
+    Positions mine = position();
+    for (int part = 0; part < caughtUp.length; part++) {
+      OptionalLong live = hub.liveAt(keys, layout, part);
+      if (live.isEmpty() ? !caughtUp[part] : mine.at(part) < live.getAsLong()) {
+        read(part, live.orElse(mine.at(part)));
+        return;
+      }
+    }
+    if (hub.isOutdated(this)) {
       retryLater();
-    } else if (part < 0) {
-      WatcherBatch joined = hub.join(this);
-      batch = joined;
-      own = position().equalTo(joined.at()) ? null : own;
-    } else {
-      read(part);
+      return;
     }
+    WatcherBatch joined = hub.join(this);
+    batch = joined;
+    own = mine.equalTo(joined.at()) ? null : mine;
   }
 
   /** Resumes catching up after backpressure, a backoff or a read. */
@@ -256,25 +256,10 @@ final class Watcher implements OpenWatch {
     guard(this::catchUp);
   }
 
-  private int nextPart() {
-    if (!layout.isCurrent()) {
-      return cursor().drainingPart();
-    }
-    Positions live = hub.liveAt(this);
-    Positions mine = position();
-    for (int part = 0; part < caughtUp.length; part++) {
-      boolean isThere = live == null ? caughtUp[part] : mine.at(part) >= live.at(part);
-      if (!isThere) {
-        return part;
-      }
-    }
-    return -1;
-  }
-
-  private void read(int part) {
+  private void read(int part, long least) {
     waiting = true;
-    hub.history()
-        .read(keys, cursor(), part)
+    hub.feeds()
+        .read(keys, cursor(), part, least)
         .onComplete(response -> guard(() -> received(part, response)), failure -> retryLater());
   }
 
@@ -282,7 +267,8 @@ final class Watcher implements OpenWatch {
     waiting = true;
     dispatcher
         .timer()
-        .schedule(dispatcher.timer().backoffMs(failures++), () -> guard(this::relocate));
+        .schedule(
+            dispatcher.retries().delayMs(keys.tenantId(), failures++), () -> guard(this::relocate));
   }
 
   private void received(int part, HistoryReads.Response response) {

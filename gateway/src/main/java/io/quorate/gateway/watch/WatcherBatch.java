@@ -1,12 +1,13 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.model.watch.Positions;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.runtime.fair.Work;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watchers of a broadcast that are notified together. Notifying all watchers at once would block
@@ -23,21 +24,24 @@ final class WatcherBatch {
   private final Set<Watcher> watchers = new LinkedHashSet<>(2);
   private final List<WatchPage> pending = new ArrayList<>();
   private long pendingBytes;
-  private Positions at;
 
-  /**
-   * Creates an empty batch.
-   *
-   * @param at the position of the watchers that join it
-   */
-  WatcherBatch(WatchBroadcast broadcast, Positions at) {
+  /** The position before the page that is being delivered. */
+  private @Nullable Positions delivering;
+
+  WatcherBatch(WatchBroadcast broadcast) {
     this.broadcast = broadcast;
-    this.at = at;
   }
 
   /** The position of its watchers. */
   Positions at() {
-    return at;
+    if (delivering != null) {
+      return delivering;
+    }
+    return pending.isEmpty() ? broadcast.at() : pending.getFirst().before();
+  }
+
+  Future<?> advance() {
+    return broadcast.advance();
   }
 
   /** Estimated size of the pages that its watchers have not received. */
@@ -88,10 +92,11 @@ final class WatcherBatch {
     WatchPage page = WatchPage.joined(pending);
     pending.clear();
     pendingBytes = 0;
+    delivering = page.before();
     for (Watcher watcher : watchers.toArray(new Watcher[0])) {
       watcher.take(page);
     }
-    at = page.after();
+    delivering = null;
   }
 
   /** Delivers what is pending, and lets each watcher continue by itself. */
@@ -100,9 +105,5 @@ final class WatcherBatch {
       deliver();
     }
     List.copyOf(watchers).forEach(Watcher::continueAlone);
-  }
-
-  void endAll(QuorateException why) {
-    List.copyOf(watchers).forEach(watcher -> watcher.end(why));
   }
 }

@@ -19,6 +19,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.vertx.core.Future;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -131,7 +132,17 @@ final class LostShardRequestsTest {
     return dispatcher.awaitChanges(
         routing.table.tenant(TENANT).groupOf(shard),
         new ReadOperation.Changes(
-            TENANT, new int[] {shard}, 1, false, 1, KEY, KEY, ChangeFilter.ALL, 1_000, 1_000));
+            TENANT,
+            new int[] {shard},
+            1,
+            false,
+            1,
+            KEY,
+            KEY,
+            ChangeFilter.ALL,
+            1_000,
+            1_000,
+            List.of()));
   }
 
   private Future<Outcome> put(int shard) {

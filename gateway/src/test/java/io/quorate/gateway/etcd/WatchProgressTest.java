@@ -79,6 +79,8 @@ class WatchProgressTest {
   @CsvSource({
     "true, UNAVAILABLE, etcdserver: no leader",
     "true, OVERLOADED, ''",
+    "true, DEADLINE_EXCEEDED, ''",
+    "true, STALE_EPOCH, ''",
     "false, UNAVAILABLE, ''"
   })
   void onlyAStreamThatNeedsALeaderEndsWithoutOne(

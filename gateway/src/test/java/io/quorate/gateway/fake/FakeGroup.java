@@ -1,6 +1,7 @@
 package io.quorate.gateway.fake;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Condition;
@@ -419,8 +420,10 @@ public final class FakeGroup {
     for (int shard : asked.shards()) {
       var keys = data.get(new Range(asked.tenantId(), shard));
       if (keys != null) {
-        between(keys, asked.start(), asked.end())
-            .forEach((key, versions) -> changes(asked, key, versions, changes));
+        for (KeyRange range : asked.ranges()) {
+          between(keys, range.start(), range.end())
+              .forEach((key, versions) -> changes(asked, key, versions, changes));
+        }
       }
     }
     changes.sort(

@@ -23,7 +23,6 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.catalog.MoveWorks;
 import io.quorate.model.routing.RoutingTable;
-import io.quorate.model.routing.ShardLayout;
 import io.quorate.model.watch.Positions;
 import io.quorate.model.watch.WatchCursor;
 import io.quorate.model.watch.WatchStart;
@@ -174,7 +173,7 @@ final class WatchHubTest {
       return RoutingTable.of(view.clearRoutes().addAllRoutes(routes).build());
     }
 
-    private static CatalogView.Builder view(String... shards) {
+    static CatalogView.Builder view(String... shards) {
       CatalogView.Builder view =
           CatalogView.newBuilder()
               .setRevision(1)
@@ -368,13 +367,13 @@ final class WatchHubTest {
   }
 
   @Test
-  void besideAnotherTenantManyFeedsAreNotifiedInSlicesAndInOrder() {
+  void besideAnotherTenantManyBroadcastsAreNotifiedInSlicesAndInOrder() {
     List<Sink> sinks = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       Sink sink = new Sink();
       sinks.add(sink);
       hub.open(
-          WatchedKeys.ofPrefix(2, new byte[] {(byte) i}, ChangeFilter.ALL),
+          new WatchedKeys(2, new byte[] {0, (byte) i}, new byte[0], ChangeFilter.ALL),
           new WatchStart.Now(),
           () -> {},
           sink);
@@ -505,6 +504,8 @@ final class WatchHubTest {
     assertThat(sinks.get(0).told).containsExactly(6L);
     assertThat(full.told).isEmpty();
     full.drain();
+    loop.run();
+    groups.answer();
     loop.run();
     groups.answer();
     assertThat(full.told).containsExactly(6L);
@@ -685,29 +686,6 @@ final class WatchHubTest {
     assertThat(sink.isCut).isFalse();
     loop.advance(2_000);
     assertThat(sink.isCut).isTrue();
-  }
-
-  /** It may be asked for a while by the answers that it still waits for. */
-  @Test
-  void aFeedThatNobodyUsesKeepsNothing() {
-    routing.table = Table.of("g1", "g2");
-    ShardLayout layout = ALL.layout(routing.table);
-    Positions at = new Positions(List.of("g1", "g2"), new long[] {5, 5});
-    WatchBroadcast broadcast =
-        new WatchBroadcast(
-            ALL, new WatchCursor(layout, at), dispatcher, scheduler, hub.budget(), () -> {});
-    Sink sink = new Sink();
-    Watcher watcher =
-        new Watcher(hub, ALL, new WatchCursor(layout, at), () -> {}, sink, dispatcher);
-    WatcherBatch batch = broadcast.join(watcher);
-    broadcast.start();
-    loop.run();
-    sink.msPerPage = 8;
-    answer("g1", 6);
-    answer("g2", 7);
-    assertThat(broadcast.pendingBytes()).as("it rests").isPositive();
-    batch.leave(watcher);
-    assertThat(broadcast.pendingBytes()).isZero();
   }
 
   /** Else each would have its events written out for itself. */

@@ -45,4 +45,29 @@ public record Change(
         + (previous == null ? 0 : previous.bytes() - previous.key().length)
         + (deleted == null ? 0 : deleted.bytes());
   }
+
+  /** The same change as a watch gets it that has not requested previous values. */
+  public Change withoutPreviousValue() {
+    return previous == null || !hasPreviousValue
+        ? this
+        : new Change(
+            key,
+            revision,
+            put,
+            new Entry(
+                previous.key(),
+                new byte[0],
+                previous.modRevision(),
+                previous.createRevision(),
+                previous.version(),
+                previous.end(),
+                previous.modified()),
+            false,
+            deleted);
+  }
+
+  /** Whether the key had a value that this change does not carry. */
+  public boolean lacksPreviousValue() {
+    return previous != null && !hasPreviousValue;
+  }
 }

@@ -1,5 +1,9 @@
 package io.quorate.proto.op;
 
+import io.quorate.proto.key.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+
 /** A read of one group's data on behalf of one tenant. Arrays are not copied. */
 public sealed interface ReadOperation {
   /**
@@ -83,6 +87,8 @@ public sealed interface ReadOperation {
    * @param after the last revision whose changes the caller has
    * @param maxBytes ends a page after the revision that reaches this many bytes
    * @param waitMs how long to wait if there is no change yet; 0 returns at once
+   * @param gaps ascending parts of the range that are left out; they need the format level {@code
+   *     SAFE_DEFAULTS}
    */
   record Changes(
       int tenantId,
@@ -94,8 +100,23 @@ public sealed interface ReadOperation {
       byte[] end,
       ChangeFilter filter,
       int maxBytes,
-      int waitMs)
-      implements ReadOperation {}
+      int waitMs,
+      List<KeyRange> gaps)
+      implements ReadOperation {
+    public static final int MAX_GAPS = 255;
+
+    /** The ranges that are read, in order. */
+    public List<KeyRange> ranges() {
+      List<KeyRange> ranges = new ArrayList<>(gaps.size() + 1);
+      byte[] from = start;
+      for (KeyRange gap : gaps) {
+        ranges.add(new KeyRange(from, gap.start()));
+        from = gap.end();
+      }
+      ranges.add(new KeyRange(from, end));
+      return ranges;
+    }
+  }
 
   /**
    * Finds the revision that the group had at a past time.

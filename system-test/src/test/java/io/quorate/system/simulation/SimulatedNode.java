@@ -244,7 +244,8 @@ final class SimulatedNode {
             asked.end(),
             asked.filter(),
             asked.maxBytes(),
-            1 + world.below(MOST_WAIT_MS));
+            1 + world.below(MOST_WAIT_MS),
+            List.of());
     return new ReadFrames.Request(frame.groupId(), frame.stale(), List.of(shorter));
   }
 

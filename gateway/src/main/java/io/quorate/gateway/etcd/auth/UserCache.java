@@ -20,16 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The roles of users who have no token to carry them. They are read again every few seconds while
- * they are in use, and at once when the revocation list names the user. If the catalog is
- * unavailable, a copy that is in use and not revoked stays valid. One per event loop.
+ * The roles of users who have no token to carry them. They are read again at once when the
+ * revocation list names the user, which every change of a user causes. Any other change of the
+ * catalog, such as its recovery, causes a read within seconds. If the catalog is unavailable, a
+ * copy that is in use and not revoked stays valid. One per event loop.
  */
 final class UserCache {
   private static final Logger log = LoggerFactory.getLogger(UserCache.class);
 
   private static final long REFRESH_MS = 2_000;
 
-  /** Older roles are used only after an attempt to read them again. */
+  /** The longest time without a read while a user is in use. */
+  private static final long MAX_AGE_MS = 60_000;
+
+  /** Roles that may have changed so long ago are used only after an attempt to read them again. */
   private static final long STALE_MS = 5_000;
 
   private static final long STALE_WAIT_MS = 1_000;
@@ -65,6 +69,12 @@ final class UserCache {
     private boolean isKnown;
     private long checkedAtMs;
 
+    /** When the copy was last known to be current. */
+    private long currentAtMs;
+
+    /** The revision of the catalog before the last successful read. */
+    private long revision;
+
     /** The cluster's access generation before the last successful read. */
     private int generation;
 
@@ -83,9 +93,15 @@ final class UserCache {
         return read(this::fetch);
       }
       checkedAtMs = nowMs.getAsLong();
-      if (ageMs >= REFRESH_MS && !isReading()) {
+      // The creation of a user does not change the catalog's view.
+      if (value().isPresent()
+          && !hasFailed()
+          && ageMs < MAX_AGE_MS
+          && revision == tenants.view().getRevision()) {
+        currentAtMs = checkedAtMs;
+      } else if (ageMs >= REFRESH_MS && !isReading()) {
         Future<?> reading = read(this::fetch);
-        if (ageMs >= STALE_MS) {
+        if (Math.min(ageMs, checkedAtMs - currentAtMs) >= STALE_MS) {
           usable = reading.timeout(STALE_WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty();
         }
       }
@@ -118,7 +134,7 @@ final class UserCache {
     }
 
     private Future<?> fetch() {
-      int before = tenants.view().getCluster().getAccessGeneration();
+      CatalogView before = tenants.view();
       String tenant = tenants.find(name.tenantId()).map(TenantRecord::getName).orElse("");
       return catalog
           .user(tenant, name.username())
@@ -126,7 +142,8 @@ final class UserCache {
               failure -> log.debug("user not read, keeping its roles tenant={}", tenant, failure))
           .map(found -> {
             isKnown = true;
-            generation = before;
+            generation = before.getCluster().getAccessGeneration();
+            revision = before.getRevision();
             checkedAtMs = nowMs.getAsLong();
             update(
                 found.filter(user -> user.getTenantId() == name.tenantId() && !user.getDisabled()));

@@ -91,12 +91,12 @@ public enum EtcdError {
       case LEASE_EXISTS -> LEASE_EXISTS.exception();
       case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED -> NO_SPACE.exception();
       case RATE_LIMITED, TOO_MANY_REQUESTS, OVERLOADED -> TOO_MANY_REQUESTS.exception();
-      case NOT_LEADER, UNAVAILABLE, STALE_EPOCH, REPLICA_FAILED -> NO_LEADER.exception();
+      case NOT_LEADER, UNAVAILABLE, REPLICA_FAILED -> NO_LEADER.exception();
       case OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> TIMEOUT.exception();
       case UNAUTHENTICATED, TOKEN_EXPIRED -> INVALID_TOKEN.exception();
       case PERMISSION_DENIED -> PERMISSION_DENIED.exception();
       // These errors are temporary, and clients retry a watch only after UNAVAILABLE.
-      case TENANT_SUSPENDED, TOO_MANY_CONNECTIONS ->
+      case TENANT_SUSPENDED, TOO_MANY_CONNECTIONS, STALE_EPOCH ->
           EtcdException.own(GrpcStatus.UNAVAILABLE, error.detail());
       default -> EtcdException.own(GrpcStatus.valueOf(error.code().grpcStatus()), error.detail());
     };

@@ -74,8 +74,18 @@ final class UserCacheTest {
   }
 
   @Test
-  void aChangeAppliesAfterTwoSeconds() {
+  void aUserIsReadOnceAMinuteWhileTheCatalogIsUnchanged() {
+    for (; nowMs <= 60_000; nowMs += 1_000) {
+      assertThat(roles()).isEqualTo("writer");
+    }
+
+    assertThat(reads).isEqualTo(2);
+  }
+
+  @Test
+  void aChangeOfTheCatalogAppliesAfterTwoSeconds() {
     assertThat(roles()).isEqualTo("writer");
+    view = view.toBuilder().setRevision(9).build();
     stored = Future.succeededFuture(record("writer").setDisabled(true).build());
     nowMs = 1_999;
     assertThat(roles()).isEqualTo("writer");
@@ -150,6 +160,7 @@ final class UserCacheTest {
   void recentRolesAreUsedDuringARead() {
     assertThat(roles()).isEqualTo("writer");
     stored = Promise.<UserRecord>promise().future();
+    view = view.toBuilder().setRevision(9).build();
     nowMs = 4_999;
     assertThat(roles()).isEqualTo("writer");
     nowMs = 6_000;
@@ -161,6 +172,7 @@ final class UserCacheTest {
   void staleRolesAreUsedOnlyAfterAWaitForTheCatalog() throws Exception {
     assertThat(roles()).isEqualTo("writer");
     stored = Promise.<UserRecord>promise().future();
+    view = view.toBuilder().setRevision(9).build();
     nowMs = 5_000;
     long startNanos = System.nanoTime();
 

@@ -7,6 +7,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
@@ -16,6 +17,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.TransactionPart;
 import io.quorate.proto.op.VersionRules;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -31,7 +33,8 @@ import java.util.List;
  *           | 3 tenant:varint epoch:varint after:varint count:varint shard:varint{count}
  *             start:bytes end:bytes maxBytes:varint waitMs:varint
  *             flags:u8 (1 from now, 2 no puts, 4 no deletes, 8 previous values,
- *                       16 parts without changes)
+ *                       16 parts without changes, 32 atomic, 64 gaps)
+ *             [count:varint (start:bytes end:bytes){count}]
  *           | 4 tenant:varint shard:varint epoch:varint lease:varint keys:varint
  *             afterShard:varint afterKey:bytes
  *           | 5 tenant:varint shard:varint epoch:varint afterLease:varint limit:varint
@@ -191,7 +194,11 @@ public final class ReadFrames {
               | (filter.deletes() ? 0 : 4)
               | (filter.previousValues() ? 8 : 0)
               | (filter.transactions() ? 16 : 0)
-              | (filter.isAtomic() ? 32 : 0));
+              | (filter.isAtomic() ? 32 : 0)
+              | (changes.gaps().isEmpty() ? 0 : 64));
+      if (!changes.gaps().isEmpty()) {
+        out.list(changes.gaps(), (gap, to) -> to.bytes(gap.start()).bytes(gap.end()));
+      }
     } else if (operation instanceof ReadOperation.Lease lease) {
       LeaseFrames.write(lease, out.u8(LEASE));
     } else if (operation instanceof ReadOperation.Leases leases) {
@@ -328,7 +335,7 @@ public final class ReadFrames {
     int maxBytes = in.boundedVarint("maxBytes", Limits.MAX_FRAME_BYTES);
     int waitMs = in.boundedVarint("waitMs", Limits.MAX_WATCH_WAIT_MS);
     int flags = in.u8();
-    if (flags > 63) {
+    if (flags > 127) {
       throw new MalformedException("changes with flags " + flags);
     }
     return new ReadOperation.Changes(
@@ -346,7 +353,30 @@ public final class ReadFrames {
             (flags & 16) != 0,
             (flags & 32) != 0),
         maxBytes,
-        waitMs);
+        waitMs,
+        (flags & 64) == 0 ? List.of() : readGaps(start, end, in));
+  }
+
+  private static List<KeyRange> readGaps(byte[] start, byte[] end, ByteReader in) {
+    List<KeyRange> gaps =
+        in.list(
+            "gaps",
+            ReadOperation.Changes.MAX_GAPS,
+            gap ->
+                new KeyRange(
+                    gap.bytes("start", Limits.MAX_KEY_BYTES + 1),
+                    gap.bytes("end", Limits.MAX_KEY_BYTES + 1)));
+    WriteFrames.requireExtension(!gaps.isEmpty(), "a list of gaps");
+    byte[] from = start;
+    for (KeyRange gap : gaps) {
+      if (Arrays.compareUnsigned(from, gap.start()) >= 0
+          || Arrays.compareUnsigned(gap.start(), gap.end()) >= 0
+          || new KeyRange(gap.end(), end).isEmpty()) {
+        throw new MalformedException("gaps that are not ascending within their range");
+      }
+      from = gap.end();
+    }
+    return gaps;
   }
 
   private static void writeResult(ReadResult result, boolean withAuthors, ByteWriter out) {

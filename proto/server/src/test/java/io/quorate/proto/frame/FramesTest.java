@@ -91,7 +91,17 @@ class FramesTest {
         false,
         List.of(
             new ReadOperation.Changes(
-                7, new int[] {0, 5}, 2, true, 0, KEY, VALUE, ChangeFilter.ALL, 1 << 20, 0),
+                7,
+                new int[] {0, 5},
+                2,
+                true,
+                0,
+                KEY,
+                VALUE,
+                ChangeFilter.ALL,
+                1 << 20,
+                0,
+                List.of()),
             new ReadOperation.Changes(
                 7,
                 new int[] {3},
@@ -102,7 +112,8 @@ class FramesTest {
                 new byte[0],
                 new ChangeFilter(false, false, true),
                 1 << 16,
-                20_000)));
+                20_000,
+                List.of())));
   }
 
   private static Reply<ReadResult> changed() {

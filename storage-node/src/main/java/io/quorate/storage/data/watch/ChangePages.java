@@ -236,11 +236,14 @@ public final class ChangePages {
     int[] shards = request.shards().clone();
     Arrays.sort(shards);
     List<KeyRange> ranges = new ArrayList<>(shards.length);
+    var watched = request.ranges();
     for (int shard : shards) {
-      byte[] start = StoreKeys.of(request.tenantId(), shard, request.start());
-      byte[] end = StoreKeys.endOf(request.tenantId(), shard, request.end());
-      if (Arrays.compareUnsigned(start, end) < 0) {
-        ranges.add(new KeyRange(start, end));
+      for (var keys : watched) {
+        byte[] start = StoreKeys.of(request.tenantId(), shard, keys.start());
+        byte[] end = StoreKeys.endOf(request.tenantId(), shard, keys.end());
+        if (Arrays.compareUnsigned(start, end) < 0) {
+          ranges.add(new KeyRange(start, end));
+        }
       }
     }
     return ranges;

@@ -1,7 +1,9 @@
 package io.quorate.storage.data.watch;
 
+import io.quorate.model.watch.IntervalIndex;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -48,6 +50,8 @@ import java.util.function.ToLongFunction;
 public final class Watches {
   /** The heap that a long poll takes, apart from its keys and its list of shards. */
   private static final int POLL_BYTES = 640;
+
+  private static final int GAP_BYTES = 192;
 
   /** How often a read starts again because a compaction has overtaken it. */
   private static final int MAX_RESTARTS = 3;
@@ -134,7 +138,10 @@ public final class Watches {
   /** The keys and shards are held twice: in the request and in the watched range. */
   private static long heapBytes(ReadOperation.Changes request) {
     return POLL_BYTES
-        + 2L * (request.start().length + request.end().length)
+        + request.ranges().stream()
+            .mapToLong(keys -> 2L * (keys.start().length + keys.end().length))
+            .sum()
+        + (long) GAP_BYTES * request.gaps().size()
         + 2L * Integer.BYTES * request.shards().length;
   }
 
@@ -260,12 +267,16 @@ public final class Watches {
     }
 
     void register() {
+      List<IntervalIndex.Node<LongPoll>> registered = new ArrayList<>(1);
       synchronized (index) {
-        IntervalIndex.Node<LongPoll> ofKeys = index.add(range.start(), range.end(), this);
-        List<IntervalIndex.Node<LongPoll>> registered =
-            request.filter().transactions()
-                ? List.of(ofKeys, indexByLastCommit())
-                : List.of(ofKeys);
+        for (KeyRange keys : request.ranges()) {
+          WatchedRange indexed =
+              WatchedRange.of(request.tenantId(), keys.start(), keys.end(), range.shards());
+          registered.add(index.add(indexed.start(), indexed.end(), this));
+        }
+        if (request.filter().transactions()) {
+          registered.add(indexByLastCommit());
+        }
         synchronized (this) {
           nodes = registered;
         }

@@ -117,7 +117,17 @@ final class WatchedPartsTest {
     int[] shards = groupId.equals("g1") ? new int[] {0} : new int[] {1, 2};
     ReadOperation read =
         new ReadOperation.Changes(
-            SPREAD, shards, 1, false, after, bytes(start), new byte[0], filter, 1 << 20, waitMs);
+            SPREAD,
+            shards,
+            1,
+            false,
+            after,
+            bytes(start),
+            new byte[0],
+            filter,
+            1 << 20,
+            waitMs,
+            List.of());
     CompletableFuture<Reply<ReadResult>> reply = new CompletableFuture<>();
     cluster
         .group(groupId)

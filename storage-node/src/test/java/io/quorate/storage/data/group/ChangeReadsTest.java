@@ -63,7 +63,17 @@ final class ChangeReadsTest {
       ChangeFilter filter,
       int waitMs) {
     return new ReadOperation.Changes(
-        TENANT, shards, EPOCH, fromNow, after, utf8(start), utf8(end), filter, 1 << 20, waitMs);
+        TENANT,
+        shards,
+        EPOCH,
+        fromNow,
+        after,
+        utf8(start),
+        utf8(end),
+        filter,
+        1 << 20,
+        waitMs,
+        List.of());
   }
 
   private Answers<ReadResult> ask(ReadOperation.Changes asked) {

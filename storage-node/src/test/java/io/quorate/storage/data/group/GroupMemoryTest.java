@@ -14,6 +14,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import io.quorate.storage.platform.memory.MemoryUse;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,8 @@ class GroupMemoryTest {
             new byte[0],
             ChangeFilter.ALL,
             1_000,
-            60_000);
+            60_000,
+            List.of());
     GroupFixture.Answers<?> waiting = fixture.read(false, poll);
     fixture.replica.awaitApplied(); // The apply thread confirms the read, and registers the poll.
     assertThat(waiting.count()).isZero();

@@ -11,6 +11,7 @@ import io.quorate.storage.data.apply.Checkpoint;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -119,7 +120,8 @@ class HousekeepingTest {
                 new byte[0],
                 ChangeFilter.ALL,
                 1 << 20,
-                waitMs))
+                waitMs,
+                List.of()))
         .results()
         .get(0);
   }

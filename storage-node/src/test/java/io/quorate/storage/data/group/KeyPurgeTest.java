@@ -178,7 +178,8 @@ final class KeyPurgeTest {
             ALL,
             new ChangeFilter(true, true, true),
             1 << 20,
-            0));
+            0,
+            List.of()));
   }
 
   private ReadResult read(ReadOperation read) {

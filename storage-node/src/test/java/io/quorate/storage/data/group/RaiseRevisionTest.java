@@ -26,6 +26,7 @@ import io.quorate.storage.data.group.GroupFixture.Answers;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -215,6 +216,16 @@ class RaiseRevisionTest {
     return fixture.read(
         false,
         new ReadOperation.Changes(
-            TENANT, new int[] {0}, EPOCH, false, after, all, all, ChangeFilter.ALL, 1_000, 20_000));
+            TENANT,
+            new int[] {0},
+            EPOCH,
+            false,
+            after,
+            all,
+            all,
+            ChangeFilter.ALL,
+            1_000,
+            20_000,
+            List.of()));
   }
 }

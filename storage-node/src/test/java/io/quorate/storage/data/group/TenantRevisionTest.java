@@ -153,7 +153,8 @@ class TenantRevisionTest {
                 NO_BOUND,
                 new ChangeFilter(true, true, true),
                 1 << 20,
-                0));
+                0,
+                List.of()));
 
     Change change = ((ReadResult.Changed) page).changes().get(0);
     assertThat(change.hasPreviousValue()).isFalse();
@@ -223,7 +224,17 @@ class TenantRevisionTest {
 
   private static ReadOperation changes(long after, byte[] start, byte[] end, int waitMs) {
     return new ReadOperation.Changes(
-        TENANT, new int[] {0}, EPOCH, false, after, start, end, ChangeFilter.ALL, 1 << 20, waitMs);
+        TENANT,
+        new int[] {0},
+        EPOCH,
+        false,
+        after,
+        start,
+        end,
+        ChangeFilter.ALL,
+        1 << 20,
+        waitMs,
+        List.of());
   }
 
   private static String value(ReadResult found) {

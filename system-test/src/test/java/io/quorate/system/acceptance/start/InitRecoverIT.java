@@ -151,7 +151,7 @@ final class InitRecoverIT {
   }
 
   @Test
-  void aClusterWithoutKeysIsRebuiltAndItsBackupNeedsConsentOnceThereIsAKey() throws Exception {
+  void aClusterWithoutKeysIsRebuiltWithAKeyThatItsRecoveryFileGets() throws Exception {
     Files.writeString(home.resolve("b/night.key"), MasterKeys.newKey());
     on(
             "a",
@@ -174,13 +174,11 @@ final class InitRecoverIT {
     assertThat(output).contains("nothing stops the old cluster");
     on("b", STOP + "; cp recovery.json ../c").orFail();
     String ofC = options("c");
-    String withKey = RECOVER + " --set 'backup.key_command=echo " + MasterKeys.newKey() + "'" + ofC;
-    String error = on("c", withKey).err();
-    assertThat(error).contains("is not authenticated");
-
-    on("c", withKey + error.replaceFirst("(?s).* add( --backup \\S+ --accept-backup).*", "$1"))
-        .orFail();
-
+    assertThat(Files.readString(file)).contains("master.key");
+    String otherKey =
+        RECOVER + " --set 'backup.key_command=echo " + MasterKeys.newKey() + "'" + ofC;
+    assertThat(on("c", otherKey).err()).contains("which the file lacks");
+    on("c", RECOVER + ofC).orFail();
     assertThat(greeting("c", ofC)).isEqualTo("hello");
   }
 

@@ -118,9 +118,7 @@ public final class UserChanges {
       Sessions.voidTokens(identity, next);
     }
     ApiKeys.voidTokens(identity, next.getUsername());
-    if (next.getDisabled() || !next.getRolesList().containsAll(present.getRolesList())) {
-      UserCertificates.revoke(identity, next.getUsername());
-    }
+    UserCertificates.revoke(identity, next.getUsername());
     return next;
   }
 

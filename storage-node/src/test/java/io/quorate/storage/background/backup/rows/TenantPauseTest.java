@@ -130,7 +130,8 @@ class TenantPauseTest {
             NOTHING,
             ChangeFilter.ALL,
             1 << 20,
-            waitMs),
+            waitMs,
+            List.of()),
         false);
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.storage.data.watch;
+package io.quorate.model.watch;
 
 import io.quorate.proto.key.XxHash64;
 import java.nio.ByteBuffer;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the value attached to an interval
  */
-final class IntervalIndex<T> {
+public final class IntervalIndex<T> {
   private @Nullable Node<T> root;
   private long added;
 
   /** An interval in the index. */
-  static final class Node<T> {
+  public static final class Node<T> {
     private final byte[] start;
     private final byte[] end;
     private final long number;
@@ -64,19 +64,19 @@ final class IntervalIndex<T> {
    *
    * @param end exclusive, and never empty
    */
-  Node<T> add(byte[] start, byte[] end, T value) {
+  public Node<T> add(byte[] start, byte[] end, T value) {
     Node<T> node = new Node<>(start, end, added++, value);
     root = insert(root, node);
     return node;
   }
 
   /** Removes an interval that is in the index. */
-  void remove(Node<T> node) {
+  public void remove(Node<T> node) {
     root = remove(root, node);
   }
 
   /** Visits the intervals that contain a key. */
-  void forEachWith(byte[] key, Consumer<T> found) {
+  public void forEachWith(byte[] key, Consumer<T> found) {
     find(root, key, found);
   }
 

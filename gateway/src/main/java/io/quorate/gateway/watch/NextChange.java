@@ -1,11 +1,6 @@
-package io.quorate.gateway.etcd;
+package io.quorate.gateway.watch;
 
-import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.gateway.watch.WatchHub;
-import io.quorate.gateway.watch.WatchPage;
-import io.quorate.gateway.watch.WatchSink;
-import io.quorate.model.access.Authorizer;
 import io.quorate.model.watch.Positions;
 import io.quorate.model.watch.WatchStart;
 import io.quorate.model.watch.WatchedKeys;
@@ -15,27 +10,37 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 /** Waits for the next change in a range, for locks and elections. On its event loop only. */
-final class NextChange implements WatchSink {
+public final class NextChange implements WatchSink {
   private final Promise<Long> revision = Promise.promise();
+  private final Runnable heartbeat;
 
-  private NextChange() {}
+  private NextChange(Runnable heartbeat) {
+    this.heartbeat = heartbeat;
+  }
 
   /**
-   * Waits until the keys change, or the call is over.
+   * Begins to wait.
    *
-   * @return the revision of the first change after {@code after}; 0 if that history is compacted
+   * @param access as for {@link WatchHub#open}
+   * @param heartbeat runs a few times a minute while nothing changes
    */
-  static Future<Long> of(WatchHub hub, EtcdCall call, WatchedKeys keys, long after) {
-    NextChange wait = new NextChange();
-    Runnable abort = () -> wait.revision.tryFail(EtcdError.STOPPED.exception());
-    call.responses().whenOver(abort);
-    wait.revision.future().onComplete(ended -> call.responses().cancel(abort));
-    Runnable access = () -> Authorizer.requireRead(call.principal(), keys.start(), keys.end());
-    hub.open(keys, new WatchStart.FromRevision(after + 1), access, wait)
-        .onFailure(wait.revision::tryFail);
-    return wait.revision
+  public static NextChange await(
+      WatchHub hub, WatchedKeys keys, long after, Runnable access, Runnable heartbeat) {
+    NextChange wait = new NextChange(heartbeat);
+    hub.open(keys, new WatchStart.FromRevision(after + 1), access, wait).onFailure(wait::fail);
+    return wait;
+  }
+
+  /** The revision of the first change; 0 if that history is compacted. */
+  public Future<Long> revision() {
+    return revision
         .future()
         .recover(Problems.on(ErrorCode.REVISION_COMPACTED, Future.succeededFuture(0L)));
+  }
+
+  /** Stops waiting. */
+  public void fail(Throwable why) {
+    revision.tryFail(why);
   }
 
   @Override
@@ -49,11 +54,13 @@ final class NextChange implements WatchSink {
   }
 
   @Override
-  public void progress(Positions at) {}
+  public void progress(Positions at) {
+    heartbeat.run();
+  }
 
   @Override
   public void end(QuorateException why, Positions at) {
-    revision.tryFail(why);
+    fail(why);
   }
 
   @Override

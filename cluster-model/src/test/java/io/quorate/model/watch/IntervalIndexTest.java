@@ -1,4 +1,4 @@
-package io.quorate.storage.data.watch;
+package io.quorate.model.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
