@@ -20,7 +20,7 @@ x-probe: &probe >-
 x-server: &server
   image: quorate:${QUORATE_VERSION:-0.8.0}
   restart: unless-stopped
-  stop_grace_period: 1m
+  stop_grace_period: 100s
   depends_on:
     setup: {condition: service_completed_successfully}
 

@@ -58,7 +58,7 @@ enableServiceLinks: false
 {{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
 {{- $ids := ternary dict (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) (default false .Values.openShift) }}
 securityContext: {{- include "quorate.overlay" (list $context $ids .Values.podSecurityContext) | nindent 2 }}
-terminationGracePeriodSeconds: 60
+terminationGracePeriodSeconds: 100
 {{- with .Values.imagePullSecrets }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}

@@ -28,6 +28,7 @@ public final class TenantMeters {
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile RateLimits defaults;
   private volatile int gateways = 1;
+  private volatile int waitingElsewhere;
   private long learnedRevision = -1;
   private long toldAtNanos = System.nanoTime();
 
@@ -79,6 +80,11 @@ public final class TenantMeters {
   /** The number of gateways in the cluster, as last reported. */
   public int gateways() {
     return gateways;
+  }
+
+  /** The most connections that wait for their handshakes at another gateway, as last reported. */
+  public int waitingElsewhere() {
+    return waitingElsewhere;
   }
 
   /** Returns a tenant's limits over all gateways. */
@@ -138,6 +144,7 @@ public final class TenantMeters {
       return; // The catalog's leader is still collecting reports from the gateways.
     }
     gateways = reply.getGateways();
+    waitingElsewhere = reply.getWaitingElsewhere();
     for (int i = 0; i < Math.min(told.size(), reply.getTenantsCount()); i++) {
       TenantShare share = reply.getTenants(i);
       TenantMeter meter = meters.get(share.getTenantId());

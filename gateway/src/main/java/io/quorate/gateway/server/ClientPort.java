@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,7 @@ final class ClientPort {
 
   private final List<Future<?>> announcements = new ArrayList<>();
   private boolean isListening;
+  private @Nullable GradualDrain<HttpConnection> drain;
 
   ClientPort(
       Vertx vertx,
@@ -73,7 +75,7 @@ final class ClientPort {
   Future<?> listen() {
     return shared
         .guard()
-        .listen(server, this::opened, api)
+        .listen(server, this::opened, this::handle)
         .onSuccess(bound -> {
           isListening = true;
           shared.certificates().follow(bound, options);
@@ -83,6 +85,13 @@ final class ClientPort {
   /** The port that was bound. */
   int port() {
     return server.actualPort();
+  }
+
+  private void handle(HttpServerRequest request) {
+    if (drain != null) {
+      drain.used(request.connection());
+    }
+    api.handle(request);
   }
 
   private void opened(HttpConnection connection) {
@@ -96,22 +105,27 @@ final class ClientPort {
     admission.opened(connection);
     connection.closeHandler(closed -> {
       connections.remove(connection);
+      if (drain != null) {
+        drain.closed(connection);
+      }
       admission.closed(connection);
     });
     api.opened(connection);
   }
 
-  /** Stops accepting connections, and lets the open ones go over so much time. */
-  Future<?> drain(int durationMs) {
+  /** Stops accepting connections, and releases the open ones gradually. */
+  Future<?> drain(GradualDrain.Pace pace) {
     if (isListening) {
       var _ = NettyChannels.listening(server).close();
     }
     // Long polls and waits for locks end only after the last connection's turn.
     long endNanos =
         timer.nanoTime()
-            + TimeUnit.MILLISECONDS.toNanos(durationMs)
+            + TimeUnit.MILLISECONDS.toNanos(pace.maxMs())
             + TimeUnit.SECONDS.toNanos(SHUTDOWN_SECONDS);
-    return GradualDrain.run(timer, connections, durationMs, leaving -> release(leaving, endNanos))
+    drain = new GradualDrain<>(timer, connections, pace, leaving -> release(leaving, endNanos));
+    return drain
+        .run()
         // These were in their handshakes when the drain began.
         .onSuccess(all -> release(new HashSet<>(connections), endNanos));
   }

@@ -220,8 +220,12 @@ final class GatewayVerticle extends VerticleBase {
   }
 
   private Future<?> closePorts(DataServices services) {
-    int drainMs = GradualDrain.durationMs(shared.guard().connections(), shared.meters().gateways());
-    return Future.join(ports.stream().map(port -> port.drain(drainMs)).toList())
+    GradualDrain.Pace pace =
+        new GradualDrain.Pace(
+            shared.guard().connections(),
+            shared.meters().gateways(),
+            shared.meters()::waitingElsewhere);
+    return Future.join(ports.stream().map(port -> port.drain(pace)).toList())
         .transform(drained -> {
           // The last progress of etcd's watches needs the hub.
           stopEtcdStreams.get().onComplete(stopped -> services.close());

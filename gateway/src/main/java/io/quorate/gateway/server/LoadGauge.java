@@ -22,6 +22,7 @@ record LoadGauge(
         .setVersion(SoftwareVersion.current())
         .setPhase(health.isLeaving() ? GatewayLoad.Phase.DRAINING : GatewayLoad.Phase.SERVING)
         .setConnections(guard.connections())
+        .setWaitingConnections(guard.waiting())
         .setMaxConnections(limits.maxConnections())
         .setWatches(metrics.openWatches())
         .setMaxWatches(maxWatches)

@@ -38,6 +38,7 @@ public final class RateShares {
   // Guarded by this.
   private final Map<String, Long> heardAt = new HashMap<>();
   private final Map<Integer, Map<String, Told>> tenants = new HashMap<>();
+  private final Map<String, Integer> waitingConnections = new HashMap<>();
   private long since;
   private long sweptAt;
 
@@ -55,6 +56,9 @@ public final class RateShares {
       since = now;
     }
     heardAt.put(request.getGatewayId(), now);
+    waitingConnections.remove(request.getGatewayId());
+    int waitingElsewhere = waitingConnections.values().stream().reduce(0, Math::max);
+    waitingConnections.put(request.getGatewayId(), request.getLoad().getWaitingConnections());
     for (TenantDemand demand : request.getTenantsList()) {
       tenants
           .computeIfAbsent(demand.getTenantId(), tenantId -> new HashMap<>())
@@ -62,7 +66,7 @@ public final class RateShares {
     }
     ShareReply.Builder reply = ShareReply.newBuilder();
     if (now - since >= LEARNING_NANOS) {
-      reply.setGateways(heardAt.size());
+      reply.setGateways(heardAt.size()).setWaitingElsewhere(waitingElsewhere);
       for (TenantDemand demand : request.getTenantsList()) {
         reply.addTenants(share(demand, request.getGatewayId()));
       }
@@ -157,6 +161,7 @@ public final class RateShares {
     }
     sweptAt = now;
     heardAt.values().removeIf(at -> now - at > GONE_NANOS);
+    waitingConnections.keySet().retainAll(heardAt.keySet());
     tenants
         .values()
         .removeIf(told -> {

@@ -2,6 +2,7 @@ package io.quorate.storage.service.rates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.v1.GatewayLoad;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.TenantDemand;
@@ -116,5 +117,18 @@ class RateSharesTest {
       assertThat(sum).as("seed %d", seed).isCloseTo(LIMIT, Offset.offset(1e-6));
       assertThat(least).isGreaterThanOrEqualTo(LIMIT / 8.0 / wanted.length - 1e-6);
     }
+  }
+
+  @Test
+  void aGatewayLearnsOfTheOthersAcceptQueues() {
+    settle(1, 1);
+    ShareRequest ofA =
+        ShareRequest.newBuilder()
+            .setGatewayId("a")
+            .setLoad(GatewayLoad.newBuilder().setWaitingConnections(40))
+            .build();
+
+    assertThat(shares.share(ofA).getWaitingElsewhere()).isZero();
+    assertThat(tell("b", 1).getWaitingElsewhere()).isEqualTo(40);
   }
 }

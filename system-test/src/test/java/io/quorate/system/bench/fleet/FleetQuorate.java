@@ -47,6 +47,16 @@ final class FleetQuorate implements FleetStore {
             new DevCluster.Options(groups, Map.of(), true),
             data -> {},
             List.of("--etcd", Integer.toString(FIRST_PORT)));
+    // With an anonymous tenant, which a fleet does not have, handshakes use a slower TLS library.
+    Path config = cluster.data().resolve("gateway/config.yaml");
+    Files.write(
+        config,
+        Files.readAllLines(config).stream()
+            .filter(line -> !line.contains("anonymous_tenant"))
+            .toList());
+    cluster.gateway().kill();
+    cluster.gateway().restart();
+    cluster.awaitServing();
     expected.addAll(cluster.processes());
     fullest = cluster.gateway();
   }
