@@ -242,7 +242,7 @@ class AtomicRestoreIT {
         return true;
       } catch (EtcdClient.Failure refused) {
         // A long pause outlasts a request, and a restore compacts the revision of a count.
-        assertThat(refused).hasMessageMatching("(?s).*(no leader|timed out|compacted).*");
+        assertThat(refused).hasMessageMatching("(?s).*(no leader|paused|timed out|compacted).*");
         return false;
       }
     }

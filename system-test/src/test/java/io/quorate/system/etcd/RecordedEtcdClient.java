@@ -72,7 +72,9 @@ final class RecordedEtcdClient {
     } catch (EtcdClient.Failure e) {
       String text = String.valueOf(e.getMessage());
       if (text.endsWith("etcdserver: no leader")
-          || text.endsWith("etcdserver: too many requests")) {
+          || text.endsWith("etcdserver: too many requests")
+          || text.contains("quorate: the tenant is paused")
+          || text.contains("quorate: timed out waiting for an up-to-date route")) {
         return new Result.NotApplied(text);
       }
       assertThat(text).as("an error that clients retry").startsWith("UNAVAILABLE");

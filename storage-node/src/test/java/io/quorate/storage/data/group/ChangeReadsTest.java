@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Condition;
@@ -232,5 +233,29 @@ final class ChangeReadsTest {
     fixture.group.endLongWaits();
     assertThat(show(answers)).isEqualTo(" to " + now());
     assertThat(patient.count()).isZero();
+  }
+
+  @Test
+  void aPollLeavesOutItsGaps() {
+    Answers<ReadResult> answers =
+        ask(
+            new ReadOperation.Changes(
+                TENANT,
+                new int[] {0, 1},
+                EPOCH,
+                false,
+                now(),
+                utf8("a"),
+                utf8(""),
+                ChangeFilter.ALL,
+                1 << 20,
+                WAIT_MS,
+                List.of(new KeyRange(utf8("b"), utf8("y")))));
+
+    fixture.write(put(0, "b", "1"), put(1, "x", "1"));
+    assertThat(answers.count()).isZero();
+    fixture.write(put(1, "a", "2"), put(0, "c", "2"), put(0, "y", "2"));
+
+    assertThat(show(answers)).isEqualTo("a=2 y=2 to " + now());
   }
 }
