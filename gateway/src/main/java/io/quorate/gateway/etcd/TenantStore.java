@@ -41,6 +41,9 @@ final class TenantStore {
   /** How old a tenant's revision may be in a progress notification that nobody has requested. */
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A revision can rise without a change of keys, which no feed sees. */
+  private static final long UNREAD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final DataPlane plane;
   private final Dispatcher dispatcher;
   private final Cache<Integer, Tenant> tenants =
@@ -156,12 +159,14 @@ final class TenantStore {
   }
 
   /**
-   * The revision for progress notifications that nobody has requested. It is read only if the
-   * tenant's feed can't tell it, and then at most once a second.
+   * The revision for progress notifications that nobody has requested. It is read once a minute if
+   * the tenant's feed can tell it, and otherwise at most once a second.
    */
   Future<Long> recentRevision(int tenantId, @Nullable FeedProgress feed) {
     Tenant tenant = tenant(tenantId);
-    if (feed != null && feed.unseenUpTo() == tenant.checkedUpTo) {
+    if (feed != null
+        && feed.unseenUpTo() == tenant.checkedUpTo
+        && plane.nanoTime() - tenant.recentNanos < UNREAD_NANOS) {
       return Future.succeededFuture(Math.max(tenant.revision, feed.lastChange()));
     }
     Future<Long> recent = tenant.recent;

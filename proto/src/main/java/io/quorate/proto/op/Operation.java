@@ -335,6 +335,11 @@ public sealed interface Operation {
        * the history. It needs the format level {@code SAFE_DEFAULTS}.
        */
       COMPACT_FOR_CLIENTS,
+      /**
+       * Gives a tracked tenant a new revision without changes, if the revision is still its last
+       * change. It needs the format level {@code SAFE_DEFAULTS}.
+       */
+      ADVANCE,
       /** Moves the group's revision ahead to at least this one. */
       RAISE,
       /**

@@ -55,7 +55,8 @@ public final class OperationCodec {
   private static final int PURGE = 16;
 
   private static final List<Action> ACTIONS =
-      List.of(Action.TRACK, Action.COMPACT, Action.RAISE, Action.COMPACT_FOR_CLIENTS);
+      List.of(
+          Action.TRACK, Action.COMPACT, Action.RAISE, Action.COMPACT_FOR_CLIENTS, Action.ADVANCE);
 
   private OperationCodec() {}
 

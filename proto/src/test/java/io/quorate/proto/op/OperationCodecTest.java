@@ -145,6 +145,10 @@ class OperationCodecTest {
     samples.put("track", new Operation.Revise(7, 3, 2, Operation.Revise.Action.TRACK, 0));
     samples.put("compact", new Operation.Revise(7, 3, 2, Operation.Revise.Action.COMPACT, 300));
     samples.put("raise", new Operation.Revise(7, 3, 2, Operation.Revise.Action.RAISE, 300));
+    samples.put(
+        "compact-for-clients",
+        new Operation.Revise(7, 3, 2, Operation.Revise.Action.COMPACT_FOR_CLIENTS, 300));
+    samples.put("advance", new Operation.Revise(7, 3, 2, Operation.Revise.Action.ADVANCE, 300));
     samples.put("purge", Operation.Revise.purge(7, 3, 2, new byte[] {107, 0, 0}));
     List<Compare> sums =
         List.of(

@@ -54,6 +54,7 @@ import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -181,6 +182,10 @@ final class Applier {
 
   long lastRaise() {
     return tenants.lastRaise();
+  }
+
+  Map<Integer, Long> largeLastChanges() {
+    return tenants.largeLastChanges();
   }
 
   /** A tenant's revision record, as of the last applied entry. For any thread. */

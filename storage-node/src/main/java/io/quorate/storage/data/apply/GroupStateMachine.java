@@ -48,6 +48,7 @@ import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
@@ -222,6 +223,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** The revision to which a tenant has last raised this replica since it was opened; 0 if none. */
   public long lastRaise() {
     return applier.lastRaise();
+  }
+
+  /** The last changes of tracked tenants that had too many keys to record, by tenant. */
+  public Map<Integer, Long> largeLastChanges() {
+    return applier.largeLastChanges();
   }
 
   /** A tenant's revision record in this group, as of the last applied entry. */

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.model.catalog.FormatLevel;
+import io.quorate.proto.op.Operation;
 import io.quorate.proto.time.AlignedTimer;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.data.apply.Checkpoint;
@@ -219,7 +220,7 @@ public final class Housekeeping implements AutoCloseable {
       revision = Math.max(revision, Math.max(byCount, shares.groupRevisionFor(limitBytes)));
     }
     revision = group.historyHolds().limit(holds, Math.min(revision, maxRevision));
-    List<Command> commands = new ArrayList<>();
+    List<Command> commands = new ArrayList<>(advances(view, revision));
     if (revision > view.position().compactRevision()) {
       commands.add(new Command.Compact(revision));
     }
@@ -227,6 +228,37 @@ public final class Housekeeping implements AutoCloseable {
       HistoryShares left = new HistoryShares(shares.usage(), shares.compact().withGroup(revision));
       commands.addAll(left.compactions(limitBytes, maxRevision, holds));
     }
+    return commands;
+  }
+
+  /**
+   * etcd's clients watch from the current revision, which a large change can't serve once it has
+   * left the history. So its tenant gets a new revision then.
+   */
+  private List<Command> advances(StateView view, long compactRevision) {
+    List<Command> commands = new ArrayList<>();
+    host.catalog()
+        .get()
+        .filter(FormatLevel.SAFE_DEFAULTS::isActiveIn)
+        .ifPresent(catalog ->
+            group
+                .machine()
+                .largeLastChanges()
+                .forEach((tenantId, lastChange) -> {
+                  Operation advance =
+                      new Operation.Revise(
+                          tenantId,
+                          0,
+                          catalog.getEpoch(),
+                          Operation.Revise.Action.ADVANCE,
+                          lastChange);
+                  if (view.ownership().accepts(advance)
+                      && !view.ownership().pause(tenantId).isActive()
+                      && (lastChange <= Math.max(compactRevision, view.compactRevision(tenantId))
+                          || lastChange <= oldestReadable(view, tenantId, lastChange - 1))) {
+                    commands.add(new Command.Data(advance));
+                  }
+                }));
     return commands;
   }
 

@@ -3,8 +3,11 @@ package io.quorate.storage.data.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ChangeFilter;
+import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.Checkpoint;
@@ -420,5 +423,39 @@ class HousekeepingTest {
     tickAfter(1_000);
     // It knows since when the revision is there, although it did not lead then.
     assertThat(fixture.machine.position().compactRevision()).isEqualTo(6);
+  }
+
+  @Test
+  void aTenantGetsANewRevisionWhenItsLargeLastChangeLeavesTheHistory() {
+    CatalogView catalog =
+        CatalogView.newBuilder()
+            .setEpoch(GroupFixture.EPOCH)
+            .setCluster(ClusterRecord.newBuilder().setFormatLevel(FormatLevel.SUPPORTED.number()))
+            .build();
+    housekeeping =
+        new Housekeeping(fixture.group, () -> SETTINGS, FixedHost.of(catalog), _ -> 0, () -> nowMs);
+    fixture.write(
+        new Operation.Revise(
+            GroupFixture.TENANT, 0, GroupFixture.EPOCH, Operation.Revise.Action.TRACK, 0));
+    fixture.write(
+        GroupFixture.put(0, "a".repeat(3_000), ""), GroupFixture.put(0, "b".repeat(3_000), ""));
+    fixture.write(
+        new Operation.DeleteRange(
+            GroupFixture.TENANT, 0, GroupFixture.EPOCH, new byte[0], new byte[0], 10));
+    long large = tenantRevision();
+
+    tickAfter(1_000);
+    assertThat(tenantRevision()).isEqualTo(large);
+    tickAfter(600_000);
+
+    assertThat(fixture.machine.position().compactRevision()).isEqualTo(large);
+    assertThat(changes(tenantRevision() - 1, "", 0))
+        .isEqualTo(new ReadResult.Changed(large + 1, List.of()));
+  }
+
+  private long tenantRevision() {
+    ReadOperation state =
+        new ReadOperation.TenantState(GroupFixture.TENANT, 0, GroupFixture.EPOCH, false);
+    return ((ReadResult.TenantState) fixture.read(false, state).results().get(0)).revision();
   }
 }

@@ -66,6 +66,20 @@ public final class TenantRevisions {
     return lastRaise;
   }
 
+  /**
+   * The last changes of tracked tenants that had too many keys to record, by tenant. For any
+   * thread.
+   */
+  public SortedMap<Integer, Long> largeLastChanges() {
+    SortedMap<Integer, Long> large = new TreeMap<>();
+    records.forEach((tenantId, record) -> {
+      if (record.isTracked() && record.keys() == null) {
+        large.put(tenantId, record.lastChange());
+      }
+    });
+    return large;
+  }
+
   /** Notes a key that the current command has written or deleted. */
   public void changed(byte[] storeKey) {
     if (!records.isEmpty() && of(StoreKeys.tenantOf(storeKey)).isTracked()) {
@@ -171,6 +185,11 @@ public final class TenantRevisions {
       case TRACK -> {
         if (!before.isTracked()) {
           after = before.changedAt(next, isEmpty ? next : 0, List.of());
+        }
+      }
+      case ADVANCE -> {
+        if (before.isTracked() && before.lastChange() == operation.revision()) {
+          after = before.changedAt(next, before.emptyAt(), List.of());
         }
       }
       case PURGE ->
