@@ -24,7 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class ChangeFeed {
   private static final int MIN_WAIT_MS = 15_000;
   private static final int WAIT_SPREAD_MS = 10_000;
+
+  /** Merging and narrowing visit all subscriptions, so not every page may cause them. */
   private static final long MERGE_NANOS = 1_000_000_000;
+
+  private static final long NARROW_NANOS = 2_000_000_000;
 
   private final ShardFeeds owner;
   private final FeedSource source;
@@ -48,6 +52,7 @@ final class ChangeFeed {
   private boolean isWaiting;
   private int failures;
   private long mergedNanos;
+  private long narrowedNanos;
   private Future<?> endingPoll = Future.succeededFuture();
 
   ChangeFeed(
@@ -66,6 +71,7 @@ final class ChangeFeed {
     this.timer = dispatcher.timer();
     this.recent = new RecentKeys(room, position);
     this.mergedNanos = timer.nanoTime();
+    this.narrowedNanos = mergedNanos - NARROW_NANOS;
   }
 
   long position() {
@@ -143,6 +149,10 @@ final class ChangeFeed {
       dispatcher.routing().suspectStale();
       retryLater();
     } else {
+      if (result instanceof ReadResult.Compacted compacted) {
+        // The poll has found no change up to there, and an older position may be compacted.
+        position = Math.max(position, compacted.after());
+      }
       // The cause, such as a purged key, may concern only some watches. Their own reads show which.
       dissolve();
     }
@@ -163,7 +173,8 @@ final class ChangeFeed {
           }
         });
     advance(page);
-    if (owner.isTooMuch(matches.unwanted())) {
+    if (owner.isTooMuch(matches.unwanted()) && timer.nanoTime() - narrowedNanos >= NARROW_NANOS) {
+      narrowedNanos = timer.nanoTime();
       scope = owner.narrowed(scope);
       recent.evictUpTo(position);
     }

@@ -80,4 +80,9 @@ public final class NextChange implements WatchSink {
   public boolean hasPolledRights() {
     return true;
   }
+
+  @Override
+  public boolean isWaiter() {
+    return true;
+  }
 }

@@ -159,8 +159,7 @@ final class ShardFeeds {
             + unwanted.stream().mapToLong(change -> CHANGE_OVERHEAD_BYTES + change.bytes()).sum();
     long owedNanos = Math.max(0, paidNanos - now()) + bytes * NANOS_PER_UNWANTED_BYTE;
     boolean isTooMuch = owedNanos > BURST_NANOS;
-    // Narrowing sorts all ranges, so the next page must not cause it again.
-    paidNanos = now() + (isTooMuch ? BURST_NANOS / 2 : owedNanos);
+    paidNanos = now() + Math.min(owedNanos, BURST_NANOS);
     busyUntilNanos = isTooMuch ? now() + BUSY_NANOS : busyUntilNanos;
     return isTooMuch;
   }

@@ -107,6 +107,8 @@ final class Subscription {
     if (filter.previousValues()
         && matched.size() < page.changes().size()
         && changes.stream().anyMatch(Change::lacksPreviousValue)) {
+      // Its own read begins as late as possible, since an idle position may be compacted.
+      from = filter.transactions() ? after : changes.getFirst().revision() - 1;
       return false;
     }
     Set<Long> revisions =

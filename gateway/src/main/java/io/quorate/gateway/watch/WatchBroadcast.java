@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The up-to-date watchers of the same keys on this event loop, which share one {@link Subscription}
@@ -38,7 +39,7 @@ final class WatchBroadcast implements Subscription.Subscriber {
   private final LoopTimer timer;
   private final LoopScheduler loop;
   private final BufferBudget.Share room;
-  private final Runnable whenUnused;
+  private final Consumer<WatchBroadcast> whenUnused;
   private final List<Subscription> parts = new ArrayList<>(1);
 
   /** Round-robin: the first one has waited longest, and none is ahead of those behind it. */
@@ -64,7 +65,7 @@ final class WatchBroadcast implements Subscription.Subscriber {
       LoopTimer timer,
       LoopScheduler loop,
       BufferBudget budget,
-      Runnable whenUnused) {
+      Consumer<WatchBroadcast> whenUnused) {
     this.tenantId = keys.tenantId();
     this.changedAt = from.at();
     this.epoch = from.layout().epoch();
@@ -219,7 +220,7 @@ final class WatchBroadcast implements Subscription.Subscriber {
   private void close() {
     if (!closed) {
       closed = true;
-      whenUnused.run();
+      whenUnused.accept(this);
       parts.forEach(Subscription::cancel);
     }
   }

@@ -119,13 +119,15 @@ public final class WatchHub {
   private Future<Watcher> openPlain(
       WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {
     try {
-      limit.acquire(keys.tenantId());
+      if (!sink.isWaiter()) {
+        limit.acquire(keys.tenantId());
+      }
     } catch (QuorateException full) {
       return Future.failedFuture(full);
     }
     return new WatchOpening(keys, dispatcher, history, feeds)
         .open(start)
-        .onFailure(failure -> limit.release(keys.tenantId()))
+        .onFailure(failure -> release(keys, sink.isWaiter()))
         .map(opened -> {
           Watcher watcher = new Watcher(this, keys, opened.cursor(), access, sink, dispatcher);
           watchers.add(watcher);
@@ -231,7 +233,7 @@ public final class WatchHub {
             dispatcher.timer(),
             loop,
             budget,
-            () -> broadcasts.remove(keys));
+            unused -> broadcasts.remove(keys, unused));
     broadcasts.put(keys, fresh);
 
     return fresh.join(watcher);
@@ -239,7 +241,13 @@ public final class WatchHub {
 
   void remove(Watcher watcher) {
     if (watchers.remove(watcher)) {
-      limit.release(watcher.keys().tenantId());
+      release(watcher.keys(), watcher.isWaiter());
+    }
+  }
+
+  private void release(WatchedKeys keys, boolean isWaiter) {
+    if (!isWaiter) {
+      limit.release(keys.tenantId());
     }
   }
 

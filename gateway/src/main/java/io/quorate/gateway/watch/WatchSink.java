@@ -48,6 +48,14 @@ public interface WatchSink {
     return false;
   }
 
+  /**
+   * Whether it only wakes a request that has its own limits. The limits on watches then don't
+   * apply.
+   */
+  default boolean isWaiter() {
+    return false;
+  }
+
   /** The client's connection; null unless the watch is a stream of its own. */
   default @Nullable HttpConnection connection() {
     return null;

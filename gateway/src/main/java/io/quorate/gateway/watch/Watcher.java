@@ -155,7 +155,7 @@ final class Watcher implements OpenWatch {
       end(WatchErrors.of(position().group(part), response.result()));
       return;
     }
-    if (sink.isFull() || !hub.maySend(keys.tenantId())) {
+    if (isBlocked()) {
       // Other watchers that shared this read may have used up the buffer budget.
       return;
     }
@@ -168,6 +168,14 @@ final class Watcher implements OpenWatch {
     if (!layout.isCurrent()) {
       moveTo(cursor().settled());
     }
+  }
+
+  private boolean isBlocked() {
+    return sink.isFull() || !(sink.isWaiter() || hub.maySend(keys.tenantId()));
+  }
+
+  boolean isWaiter() {
+    return sink.isWaiter();
   }
 
   private void send(WatchPage page) {
@@ -184,7 +192,7 @@ final class Watcher implements OpenWatch {
     if (ended) {
       return;
     }
-    if (sink.isFull() || !hub.maySend(keys.tenantId())) {
+    if (isBlocked()) {
       fallBehind(page.before());
       return;
     }
@@ -218,7 +226,7 @@ final class Watcher implements OpenWatch {
     if (ended || waiting) {
       return;
     }
-    if (sink.isFull() || !hub.maySend(keys.tenantId())) {
+    if (isBlocked()) {
       waiting = true;
       // A feed that began at an old position would delay the watches that join it.
       Arrays.fill(caughtUp, false);

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FeedsTest {
   private static final GatewayMetrics METRICS = new GatewayMetrics(new SimpleMeterRegistry());
 
+  private boolean mayReceive = true;
   private final FakeLoop loop = new FakeLoop();
   private final HistoryNode node = new HistoryNode();
   private final Dispatcher dispatcher =
@@ -53,7 +54,7 @@ final class FeedsTest {
           new LoopScheduler(loop),
           new BufferBudget(64 << 20),
           new SharedLimit("watches", 50_000),
-          _ -> true,
+          _ -> mayReceive,
           60_000,
           75_000,
           METRICS);
@@ -256,6 +257,23 @@ final class FeedsTest {
     clients.get(0).drain();
     settle();
     clients.get(0).assertHasAllUpTo(node.revision);
+  }
+
+  @Test
+  void aWaiterForALockIsWokenWhileItsTenantsWatchesAreThrottled() {
+    mayReceive = false;
+    NextChange wait =
+        NextChange.await(
+            hub,
+            WatchedKeys.ofPrefix(2, "lock".getBytes(UTF_8), ChangeFilter.ALL),
+            1,
+            () -> {},
+            () -> {});
+    settle();
+
+    put("lock", 1);
+
+    assertThat(wait.revision().result()).isEqualTo(2);
   }
 
   @Test

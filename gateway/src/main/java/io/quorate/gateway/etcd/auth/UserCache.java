@@ -10,6 +10,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.model.access.ExternalAccess;
 import io.quorate.model.access.Principal;
 import io.quorate.model.access.TokenVerifier;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import java.time.Instant;
@@ -93,11 +94,13 @@ final class UserCache {
         return read(this::fetch);
       }
       checkedAtMs = nowMs.getAsLong();
-      // The creation of a user does not change the catalog's view.
+      // Neither the creation of a user nor a leader of an earlier release changes the catalog's
+      // view.
       if (value().isPresent()
           && !hasFailed()
           && ageMs < MAX_AGE_MS
-          && revision == tenants.view().getRevision()) {
+          && revision == tenants.view().getRevision()
+          && FormatLevel.SAFE_DEFAULTS.isActiveIn(tenants.view())) {
         currentAtMs = checkedAtMs;
       } else if (ageMs >= REFRESH_MS && !isReading()) {
         Future<?> reading = read(this::fetch);

@@ -8,12 +8,14 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.model.access.ExternalAccess;
 import io.quorate.model.access.TokenVerifier;
 import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 final class UserCacheTest {
   private static final CatalogView VIEW =
       CatalogView.newBuilder()
+          .setCluster(ClusterRecord.newBuilder().setFormatLevel(FormatLevel.SUPPORTED.number()))
           .addSigningKeys(TestKeys.generate("key").record(1))
           .addGroups(GroupRecord.newBuilder().setGroupId(CatalogKeys.GROUP).addReplicas("n1"))
           .addTenants(TenantRecord.newBuilder().setTenantId(7).setName("acme"))
@@ -180,5 +183,16 @@ final class UserCacheTest {
 
     assertThat(System.nanoTime() - startNanos).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(900));
     assertThat(roles()).isEqualTo("writer");
+  }
+
+  @Test
+  void belowTheFormatLevelAChangeIsNotAnnounced() {
+    view = view.toBuilder().clearCluster().build();
+    assertThat(roles()).isEqualTo("writer");
+    stored = Future.succeededFuture(record("reader").build());
+
+    nowMs = 2_000;
+
+    assertThat(roles()).isEqualTo("reader");
   }
 }
