@@ -128,10 +128,10 @@ export function scheduleAction(owned, scopes, present) {
         applies: ({ preset }) => !preset,
       },
       { label: 'Time zone', member: 'time_zone', value: present?.time_zone, hint: 'UTC' },
-      kept('Backups to keep', 'keep', 'Default: 7'),
+      kept('Backups to keep', 'keep', 'Default: 7, and one a day for 7 days'),
       { label: 'Also keep older backups', member: 'older', kind: 'check', value: hasOlder ? 'true' : '' },
       ...[
-        kept('One a day, for this many days', 'keep_days', '0'),
+        kept('One a day, for this many days', 'keep_days', 'Default: 7 without a number above'),
         kept('One a week, for this many weeks', 'keep_weeks', '0'),
         kept('One a month, for this many months', 'keep_months', '0'),
         ...(owned
@@ -161,7 +161,7 @@ export function scheduleAction(owned, scopes, present) {
         ? {
             time_zone: 'UTC',
             keep: 7,
-            keep_days: 0,
+            keep_days: members.keep === undefined ? 7 : 0,
             keep_weeks: 0,
             keep_months: 0,
             ...(owned ? {} : { keep_within: '0d' }),

@@ -876,6 +876,18 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void aScheduleWithoutACountKeepsAWeek() {
+    for (String rule : List.of("", ",\"keep\":3", ",\"keep_days\":0")) {
+      var body = HttpRequest.BodyPublishers.ofString("{\"cron\":\"@hourly\"" + rule + "}");
+      var _ = send(request("/admin/v1/backup-schedules/default", "owner").PUT(body));
+    }
+
+    assertThat(nodes.changes)
+        .extracting(change -> change.getScheduleBackups().getSchedule().getKeepDays())
+        .containsExactly(7, 0, 0);
+  }
+
+  @Test
   void aConditionalScheduleIsNotSentToALeaderThatWouldIgnoreTheCondition() {
     var create =
         request("/admin/v1/backup-schedules/default", "owner")

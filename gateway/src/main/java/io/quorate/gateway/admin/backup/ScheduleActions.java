@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
   private static final int DEFAULT_KEEP = 7;
 
+  /** Applies without {@code keep}, because seven hourly backups would cover only seven hours. */
+  private static final int DEFAULT_KEEP_DAYS = 7;
+
   public void mount(ActionRoutes routes) {
     routes.serve(
         ListBackupSchedules.class, call -> Future.succeededFuture(schedules(call.caller())));
@@ -128,7 +131,9 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
         .setPriority(JobPriorities.parse(request.priority()))
         .setTimeZone(Objects.requireNonNullElse(request.timeZone(), "UTC"))
         .setKeep(Objects.requireNonNullElse(request.keep(), DEFAULT_KEEP))
-        .setKeepDays(Objects.requireNonNullElse(request.keepDays(), 0))
+        .setKeepDays(
+            Objects.requireNonNullElse(
+                request.keepDays(), request.keep() == null ? DEFAULT_KEEP_DAYS : 0))
         .setKeepWeeks(Objects.requireNonNullElse(request.keepWeeks(), 0))
         .setKeepMonths(Objects.requireNonNullElse(request.keepMonths(), 0))
         .setTrial(request.trial())

@@ -30,6 +30,7 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
           .setCron("0 3 * * *")
           .setTimeZone("UTC")
           .setKeep(7)
+          .setKeepDays(7)
           .setTrial(true)
           .build();
 

@@ -47,6 +47,13 @@ final class DefaultBackupsTest {
   }
 
   @Test
+  void theScheduleKeepsAWeekAlsoIfItIsMadeHourly() {
+    view.addTenantsBuilder().setName("acme");
+
+    assertThat(next().orElseThrow().getScheduleBackups().getSchedule().getKeepDays()).isEqualTo(7);
+  }
+
+  @Test
   void anEmptyClusterMakesNoBackupThatWouldBlockARestore() {
     schedule();
 
