@@ -214,7 +214,7 @@ class RevertDialog extends Dialog {
           plan && body && !revert
             ? asCommands({
                 curl: curl('POST', PATH, body),
-                cli: `quorate kv revert${this.hasSelection() ? selectionOptions(this.selection) : ` ${prefixOption(this.folder)}`} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}${options(this.choices)}`,
+                cli: `quorate kv revert${this.hasSelection() ? selectionOptions(this.selection) : ` ${this.folder.length > 0 ? prefixOption(this.folder) : '--all-keys'}`} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}${options(this.choices)}`,
               })
             : nothing
         }`,

@@ -26,6 +26,22 @@ public final class SelectorOptions {
               + " Without a slash at its end, a pattern matches whole keys.")
   List<String> patterns = new ArrayList<>();
 
+  /** Selects these prefixes. A single empty one stands for {@code --all-keys} of a revert. */
+  public static SelectorOptions of(List<String> prefixes) {
+    SelectorOptions options = new SelectorOptions();
+    options.prefixes = prefixes;
+    return options;
+  }
+
+  /** Rejects an empty prefix, which an unset variable gives; the remedy selects all keys. */
+  public static void checkPrefix(@Nullable String prefix, String remedy) {
+    UsageChecks.check(!"".equals(prefix), "--prefix is empty; if you mean all keys, " + remedy);
+  }
+
+  public void checkPrefixes(String remedy) {
+    prefixes.forEach(prefix -> checkPrefix(prefix, remedy));
+  }
+
   public boolean isEmpty() {
     return prefixes.isEmpty() && patterns.isEmpty();
   }
@@ -58,7 +74,8 @@ public final class SelectorOptions {
   /** These options as they are typed in a POSIX shell. */
   public String arguments() {
     return Stream.concat(
-            prefixes.stream().map(prefix -> argument("--prefix", prefix)),
+            prefixes.stream()
+                .map(prefix -> prefix.isEmpty() ? "--all-keys" : argument("--prefix", prefix)),
             patterns.stream().map(pattern -> argument("--pattern", pattern)))
         .collect(Collectors.joining(" "));
   }

@@ -116,7 +116,7 @@ public record Shell(
 
   /** Quotes a word for a POSIX shell, if it needs that. */
   public static String quoted(String word) {
-    return word.matches("[A-Za-z0-9_./:,+=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return word.matches("[A-Za-z0-9_./:,+=@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** Whether a file argument is {@code -}, which stands for standard input or output. */

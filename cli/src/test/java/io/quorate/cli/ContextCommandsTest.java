@@ -53,6 +53,21 @@ class ContextCommandsTest {
   }
 
   @Test
+  void anUndoNamesTheContextThatWasUsed() {
+    assertThat(login("default").code()).isZero();
+    assertThat(login("system").code()).isZero();
+    gateway.firstChangeAt(null);
+    String[] delete = {"kv", "delete", "--prefix", "a/", "--yes"};
+    String named = " --context " + contextName("default") + "\n";
+
+    gateway.store().put("a/1", "1");
+    assertThat(cli.run(delete).err()).contains("To undo this").endsWith(named);
+    gateway.store().put("a/1", "1");
+    assertThat(cli.with("QUORATE_CONTEXT", contextName("default")).run(delete).err())
+        .endsWith(named);
+  }
+
+  @Test
   void thePasswordCanComeFromStandardInputButNotFromThePrompt() {
     byte[] typed = FakeGateway.PASSWORD.getBytes(StandardCharsets.UTF_8);
     assertThat(cli.runWith(typed, "login", gateway.url(), "--password-stdin").code()).isZero();

@@ -101,14 +101,18 @@ class RoleCommandsTest {
   }
 
   @Test
-  void allKeysAreAnExplicitChoiceAndAnEmptyPrefixGetsAWarning() {
+  void allKeysAreAnExplicitChoice() {
     assertThat(create("--read-all", "--write-all").err()).isEmpty();
-    String explicit = gateway.lastBody();
-    assertThat(explicit).contains("[{\"verbs\":[\"read\",\"write\"],\"prefix\":\"\"}]");
+    assertThat(gateway.lastBody()).contains("[{\"verbs\":[\"read\",\"write\"],\"prefix\":\"\"}]");
+  }
 
-    assertThat(create("--read", "", "--write", "").err()).contains("grants all keys", "--read-all");
-    assertThat(gateway.lastBody()).isEqualTo(explicit);
-    assertThat(create("--write-range", "", "").err()).contains("grants all keys");
+  @Test
+  void anEmptyPrefixGrantsNothing() {
+    assertThat(run("create", "--read", "")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("update", "--add", "--write", "")).isEqualTo(ExitCode.USAGE);
+    assertThat(create("--read", "").err()).contains("error: ", "--read-all");
+    assertThat(create("--write-range", "", "").err()).contains("error: ", "--write-all");
+    assertThat(gateway.requests()).isEmpty();
   }
 
   private int run(String command, String... options) {

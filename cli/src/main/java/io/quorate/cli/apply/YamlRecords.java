@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.CliException;
 import io.quorate.cli.identity.GrantWarning;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.StorageQuota;
@@ -109,8 +110,13 @@ final class YamlRecords {
     Optional<T> read =
         file.errors().count() == errors ? record(node, key, json, type) : Optional.empty();
     if (read.orElse(null) instanceof KeyGrant grant && !hasAllKeys) {
-      GrantWarning.of(grant.info(), "`all_keys: true`")
-          .ifPresent(warning -> warnings.accept(file.place(node) + ": " + warning));
+      try {
+        GrantWarning.of(grant.info(), "`all_keys: true`")
+            .ifPresent(warning -> warnings.accept(file.place(node) + ": " + warning));
+      } catch (CliException e) {
+        file.error(node, String.valueOf(e.getMessage()));
+        return Optional.empty();
+      }
     }
     return read;
   }

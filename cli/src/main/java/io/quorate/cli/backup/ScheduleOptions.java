@@ -44,7 +44,8 @@ final class ScheduleOptions {
   @Option(
       names = "--keep-days",
       paramLabel = "N",
-      description = "Also keep the last backup of each day, for N days.")
+      description =
+          "Also keep the last backup of each day, for N days (default for a new schedule without --keep: 7).")
   @Nullable Integer keepDays;
 
   @Option(

@@ -233,7 +233,8 @@ public final class ImportCommand extends ResultCommand {
     boolean replacesEtcd = isOfEtcd && raise(kv, records.revision());
     ImportUndo undo = new ImportUndo(sender, target.client());
     // A resumed import has missed the state before its first write, and a compaction discards it.
-    WindowWriter.Sender writes = start.lines() > 0 || replacesEtcd ? sender : undo;
+    boolean hasUndo = start.lines() == 0 && !replacesEtcd;
+    WindowWriter.Sender writes = hasUndo ? undo : sender;
     AtomicLong unchanged = new AtomicLong();
     Importer importer =
         new Importer(
@@ -252,6 +253,9 @@ public final class ImportCommand extends ResultCommand {
     try {
       outcome = importer.run();
       if (leased != null) {
+        if (hasUndo) {
+          leased.forEachKey(undo::include);
+        }
         long expired = leased.write(kv, target.client().leases(), retryFor);
         outcome =
             new Importer.Outcome(

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The leases of an etcd snapshot and their keys, which an import writes after all other keys. The
@@ -85,6 +86,10 @@ final class LeasedKeys {
     scratch.add(
         keys, new Entry(key, record.value(), 0, createRevision, 0, new Entry.End(-1, leaseId)));
     return true;
+  }
+
+  void forEachKey(Consumer<byte[]> action) throws IOException {
+    keys.forEach(entry -> action.accept(entry.key()));
   }
 
   long count() {

@@ -80,6 +80,9 @@ public final class ConnectionOptions {
   /** The context whose tokens the command used, if it used any. */
   private @Nullable Context signedIn;
 
+  /** The CA file that replaced that of {@link #signedIn}, which may be from the environment. */
+  private @Nullable String otherCa;
+
   private boolean usesTokenFileVariable;
 
   /** The context of the tenant system that a command for keys had to use, if it did. */
@@ -105,11 +108,16 @@ public final class ConnectionOptions {
     return Optional.ofNullable(identity);
   }
 
-  /** The options that another command needs to reach the same tenant, each after a space. */
+  /**
+   * The options that another command needs to reach the same tenant, each after a space. They name
+   * the context that was used, because the default one can change before that command runs.
+   */
   public String arguments() {
-    return (context == null ? "" : " --context " + Shell.quoted(context))
+    String name = signedIn == null ? context : signedIn.name();
+    String trusted = ca == null ? otherCa : ca;
+    return (name == null ? "" : " --context " + Shell.quoted(name))
         + (url == null ? "" : " --url " + Shell.quoted(url))
-        + (ca == null ? "" : " --ca " + Shell.quoted(ca));
+        + (trusted == null ? "" : " --ca " + Shell.quoted(trusted));
   }
 
   /** Warns if the environment makes commands use another context than the new current one. */
@@ -190,6 +198,7 @@ public final class ConnectionOptions {
     signedIn = chosen;
     withoutKeys = audience == Audience.DATA && chosen.staff() ? chosen : null;
     String trusted = trusted(shell, found);
+    otherCa = Objects.equals(trusted, chosen.ca()) ? null : trusted;
     ContextFile file = new ContextFile(shell.configDirectory());
     QuorateClient client =
         chosen.issuerTokenFile() != null

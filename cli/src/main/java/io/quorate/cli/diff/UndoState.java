@@ -8,6 +8,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +21,16 @@ public final class UndoState {
 
   /** As {@link #of}, with a short timeout, for a command that may have lost its cluster. */
   public static String ofPrefix(Shell shell, QuorateClient client, String prefix, String position) {
-    return of(
-        shell,
-        client.withTimeout(LOOKUP_TIMEOUT).admin(),
-        prefix.getBytes(StandardCharsets.UTF_8),
-        null,
-        position);
+    return ofPrefixes(shell, client, List.of(prefix.getBytes(StandardCharsets.UTF_8)), position);
+  }
+
+  /** As {@link #ofPrefix}, for one or more prefixes. */
+  public static String ofPrefixes(
+      Shell shell, QuorateClient client, List<byte[]> prefixes, String position) {
+    Admin admin = client.withTimeout(LOOKUP_TIMEOUT).admin();
+    return prefixes.size() == 1
+        ? of(shell, admin, prefixes.getFirst(), null, position)
+        : of(shell, admin, new PreviewRevert(null, null, position, false, null, 0, prefixes, null));
   }
 
   /**

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
       "it again; with --watch, it is retried.",
       "",
       "A file is deleted with its key, but only if a pull wrote it. No file is changed if the",
-      "prefix is empty (exit code 3), a key can't be a file below DIR (1), or another file or",
+      "prefix has no keys (exit code 3), a key can't be a file below DIR (1), or another file or",
       "pull is in the way (6). The pull keeps its records in DIR/.quorate."
     },
     footer = {
@@ -56,6 +56,7 @@ public final class PullCommand extends GatewayCommand {
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(!directory.isEmpty(), "DIR is empty; the current directory is \".\"");
     UsageChecks.check(!hooks.timeout.isZero(), "--command-timeout must be positive");
+    follow.check();
     stages.check(follow);
     return GracefulExit.run(ShortCommand.GRACE, this::pull);
   }

@@ -54,6 +54,7 @@ public final class RunCommand extends GatewayCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     mapping.checkOptions();
+    follow.check();
     stages.check(follow);
     OwnProcess.warnIfLimited(shell);
     return GracefulExit.run(options.grace, this::run);

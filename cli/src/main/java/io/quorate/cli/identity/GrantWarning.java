@@ -1,10 +1,11 @@
 package io.quorate.cli.identity;
 
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.admin.GrantInfo;
 import java.util.Optional;
 
-/** Points out a valid grant of a role that probably gives less or more than its author meant. */
+/** Points out a grant of a role that probably gives less or more than its author meant. */
 public final class GrantWarning {
   private GrantWarning() {}
 
@@ -12,16 +13,16 @@ public final class GrantWarning {
    * The warning for a grant that was written as a prefix or a range.
    *
    * @param allKeys how to grant all keys explicitly
+   * @throws io.quorate.cli.CliException if the grant covers all keys, as with an unset variable
    */
   public static Optional<String> of(GrantInfo grant, String allKeys) {
     if (!grant.isPrefix()) {
       return Optional.empty();
     }
     String prefix = RecordFormatter.text(grant.start());
-    if (grant.start().length == 0) {
-      return Optional.of(
-          "an empty prefix or range grants all keys; if you mean that, use " + allKeys);
-    }
+    UsageChecks.check(
+        grant.start().length > 0,
+        "an empty prefix or range would grant all keys; if you mean that, use " + allKeys);
     if (!prefix.contains("*")) {
       return Optional.empty();
     }

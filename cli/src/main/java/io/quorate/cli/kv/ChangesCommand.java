@@ -122,7 +122,9 @@ final class ChangesCommand extends ResultCommand {
         number == 0
             ? "No changes were found."
             : "To undo a change and all later ones: quorate kv revert %s --before TIME%s"
-                .formatted(keys.option("--prefix", prefix), connection.arguments()));
+                .formatted(
+                    prefix.isEmpty() ? "--all-keys" : keys.option("--prefix", prefix),
+                    connection.arguments()));
   }
 
   private static Table<Row> table(AuthorColumn authors) {

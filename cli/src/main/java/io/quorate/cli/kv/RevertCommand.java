@@ -49,8 +49,7 @@ import picocli.CommandLine.Option;
       "version rule as far as the kept versions. The cluster runs it as a job, which continues if",
       "this command is interrupted. Clients see all of its changes at once, or none. Keys get their",
       "earlier deadline or lease, and locks are left alone. Exit code 6: it had to skip keys, such as",
-      "those that a client has written meanwhile, and lists them.",
-      "An empty prefix means all keys."
+      "those that a client has written meanwhile, and lists them."
     },
     footer = {
       "  quorate kv revert --prefix users/ --before 5m --dry-run",
@@ -71,6 +70,9 @@ final class RevertCommand extends ResultCommand {
 
   @Option(names = "--key", paramLabel = "KEY", description = "Only this key, instead of a prefix.")
   @Nullable String key;
+
+  @Option(names = "--all-keys", description = "All keys of the tenant, instead of a prefix.")
+  boolean allKeys;
 
   @Option(
       names = "--before",
@@ -113,9 +115,13 @@ final class RevertCommand extends ResultCommand {
 
   @Override
   public Integer call() {
+    selected.checkPrefixes("give --all-keys instead");
     UsageChecks.check(
-        selected.isEmpty() != (key == null),
-        "give either --prefix or --key; --pattern counts as a prefix");
+        allKeys ? selected.isEmpty() && key == null : selected.isEmpty() != (key == null),
+        "give either --prefix or --key or --all-keys; --pattern counts as a prefix");
+    if (allKeys) {
+      selected = SelectorOptions.of(List.of(""));
+    }
     UsageChecks.check(!failOnSkip || waitOption.waits, "--fail-on-skip excludes --no-wait");
     UsageChecks.check("--limit", limit, 0, 100_000);
     QuorateClient client = client();

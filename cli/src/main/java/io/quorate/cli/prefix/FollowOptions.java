@@ -1,6 +1,8 @@
 package io.quorate.cli.prefix;
 
+import io.quorate.cli.SelectorOptions;
 import io.quorate.cli.TimeSpanArgument;
+import io.quorate.cli.UsageChecks;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -10,9 +12,11 @@ public final class FollowOptions {
   @Option(
       names = "--prefix",
       paramLabel = "PREFIX",
-      required = true,
-      description = "The keys; empty for all. A / is added unless it ends with one of / : .")
-  String prefix = "";
+      description = "The keys. A / is added unless it ends with one of / : .")
+  @Nullable String prefix;
+
+  @Option(names = "--all-keys", description = "All keys of the tenant, instead of a prefix.")
+  boolean allKeys;
 
   @Option(
       names = "--watch",
@@ -49,8 +53,13 @@ public final class FollowOptions {
     return options;
   }
 
+  public void check() {
+    SelectorOptions.checkPrefix(prefix, "give --all-keys instead");
+    UsageChecks.check(allKeys == (prefix == null), "give either --prefix or --all-keys");
+  }
+
   public String folder() {
-    return folder(prefix);
+    return prefix == null ? "" : folder(prefix);
   }
 
   public static String folder(String prefix) {

@@ -93,7 +93,7 @@ public final class RestoreCommand extends CommandGroup {
           @Nullable String target,
       @Mixin SelectorOptions keys,
       @Mixin TimeOption time) {
-
+    keys.checkPrefixes("omit it");
     BackupChoice.Chosen chosen =
         choice.choose(shell, options, target == null ? choice.source : target, time.at());
     String backup = chosen.id();
@@ -221,6 +221,7 @@ public final class RestoreCommand extends CommandGroup {
               description = "Restore only keys with this prefix.")
           @Nullable String prefix,
       @Mixin RunOptions run) {
+    SelectorOptions.checkPrefix(prefix, "omit it");
     BackupChoice.Chosen chosen = choice.choose(shell, options, choice.source, run.at());
     String backup = chosen.id();
     String source = chosen.source();
@@ -283,6 +284,7 @@ public final class RestoreCommand extends CommandGroup {
       @Mixin SelectorOptions keys,
       @Mixin PauseOptions pause,
       @Mixin RunOptions run) {
+    keys.checkPrefixes("omit it");
     UsageChecks.check(
         second != null || run.time != null,
         "name a BACKUP and its TARGET, or a tenant and a time with --at");

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
     header = "Run a transaction: compare keys, then change them atomically.",
     description = {
       "If all comparisons hold, the success requests run, otherwise the failure requests. They",
-      "are applied atomically. A transaction can use any keys of the tenant.",
+      "are applied atomically. A transaction can use any keys of the tenant. Exit code 6: a",
+      "comparison did not hold, and the failure requests, if there are any, only read.",
       "",
       "A transaction is text, or the JSON of POST /v1/txn. The text has three parts, each of which",
       "may be empty and ends at an empty line: comparisons, success requests, failure requests.",
@@ -40,7 +41,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  quorate kv txn transfer.txn",
       "  quorate kv txn transfer.json -o jsonl",
-      "  printf 'exists(lock) = false\\n\\nput lock me\\n' | quorate kv txn --exit-code",
+      "  printf 'exists(lock) = false\\n\\nput lock me\\n' | quorate kv txn && ./deploy",
       "",
       "A file that transfers 10 if the balance covers it:",
       "  number(users/ada/balance) >= 10",
@@ -60,8 +61,7 @@ public final class TxnCommand extends ResultCommand {
 
   @Option(
       names = "--exit-code",
-      description =
-          "Exit with 6 when a comparison did not hold, as with errors such as not_a_counter.")
+      description = "Exit with 6 for a failed comparison also if the failure requests write.")
   boolean exitCode;
 
   @Override
@@ -75,6 +75,8 @@ public final class TxnCommand extends ResultCommand {
       shell.say("warning: value compares bytes, so 9 is above 10; use number to compare integers");
     }
     print(report.json(), json -> report.text());
-    return exitCode && !result.succeeded() ? ExitCode.CONFLICT : ExitCode.OK;
+    return result.succeeded() || (report.hasWrites() && !exitCode)
+        ? ExitCode.OK
+        : ExitCode.CONFLICT;
   }
 }

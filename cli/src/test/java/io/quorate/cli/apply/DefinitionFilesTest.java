@@ -214,7 +214,7 @@ final class DefinitionFilesTest {
   }
 
   @Test
-  void aStarAndAnEmptyPrefixGetWarningsAndAllKeysDoesNot() {
+  void aStarGetsAWarningAndAllKeysDoesNot() {
     add(
         "a.yaml",
         """
@@ -222,17 +222,22 @@ final class DefinitionFilesTest {
         - name: a
           roles:
           - {name: star, grants: {verbs: read, prefix: "bills/*"}}
-          - {name: empty, grants: {verbs: read, prefix: ""}}
-          - {name: range, grants: {verbs: read, start: ""}}
           - {name: all, grants: {verbs: read, all_keys: true}}
         """);
 
     assertThat(files.warnings())
-        .satisfiesExactly(
-            star -> assertThat(star).contains("line 4: ", "no wildcard"),
-            empty -> assertThat(empty).contains("line 5: ", "all_keys: true"),
-            range -> assertThat(range).contains("line 6: ", "all_keys: true"));
+        .satisfiesExactly(star -> assertThat(star).contains("line 4: ", "no wildcard"));
     assertThat(tenant()).contains("{'name':'all','grants':[{'verbs':['read'],'all_keys':true}]}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"prefix: ''", "start: ''", "prefix: {base64: ''}"})
+  void anEmptyPrefixGrantsNothing(String keys) {
+    String text = "tenants: {name: a, roles: {name: r, grants: {verbs: read, %s}}}".formatted(keys);
+
+    assertThatThrownBy(() -> add("a.yaml", text))
+        .hasMessageStartingWith("a.yaml, line 1: ")
+        .hasMessageContaining("use `all_keys: true`");
   }
 
   @Test

@@ -14,6 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,10 +52,42 @@ class ImportTest {
     assertThat(result.out()).startsWith("imported 4,500 records in ");
     assertThat(result.err())
         .hasLineCount(1)
-        .endsWith(": quorate kv revert --prefix k0000 --before g1:7\n");
+        .containsPattern(": quorate kv revert( --prefix k0000\\d*){1,8} --before g1:7\n$");
     assertThat(gateway.batchSizes()).containsExactlyInAnyOrder(1_000, 1_000, 1_000, 1_000, 500);
     assertThat(gateway.store().text("k00004499")).isEqualTo("v4499");
     assertThat(state(file)).doesNotExist();
+  }
+
+  @Test
+  void theUndoNamesOnlyTheImportedKeys() throws IOException {
+    assertThat(undoOf(Stream.of("users/ada", "-x", "users/ada/mail", "config/db")))
+        .isEqualTo("--prefix=-x --prefix config/db --prefix users/ada");
+    assertThat(gateway.lastBody()).contains("\"prefixes\":[\"-x\",\"config/db\",\"users/ada\"]");
+  }
+
+  @Test
+  void theUndoOfManyKeysMergesTheClosestOnes() throws IOException {
+    Stream<String> keys = IntStream.range(0, 160).mapToObj(i -> "%x/dir/%s".formatted(i % 16, i));
+
+    assertThat(undoOf(keys)).matches("(--prefix \\p{XDigit}/dir/ ?){16}");
+  }
+
+  @Test
+  void theUndoOfBinaryKeysIsHexadecimal() throws IOException {
+    assertThat(undoOf(Stream.of("\\u0001a", "b"))).isEqualTo("--hex-key --prefix 0161 --prefix 62");
+  }
+
+  @Test
+  void theUndoCoversAllKeysOnlyIfARevertCannotHaveEnoughPrefixes() throws IOException {
+    assertThat(undoOf(IntStream.range(0, 65).mapToObj("\\u%04x"::formatted)))
+        .isEqualTo("--all-keys");
+  }
+
+  /** The options that select the keys of the printed undo. */
+  private String undoOf(Stream<String> keys) throws IOException {
+    String lines =
+        keys.map("{\"key\":\"%s\",\"value\":\"v\"}\n"::formatted).collect(Collectors.joining());
+    return importText(lines).err().replaceAll("(?s).*kv revert (.*) --before .*", "$1");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.fake.FakeGateway;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,5 +50,24 @@ final class EtcdClientTest {
     Cli.Result result = Cli.signedIn(home, gateway).run("etcd", "client", "dns");
 
     assertThat(result.out()).as(result.err()).contains("default/dns:secret");
+  }
+
+  @Test
+  void gitIgnoresOnlyADirectoryThatTheCommandCreates() throws IOException {
+    String access =
+        """
+        {"tenant":"default","shards":1,"port":2379,"tls":true,"advertise_urls":[],"client_cas":[]}
+        """;
+    gateway.staff("GET /admin/v1/etcd", access).staff("PUT /admin/v1/etcd/client-cas", access);
+    Path created = home.resolve("new");
+
+    for (Path directory : List.of(created, home)) {
+      Cli.Result result =
+          Cli.signedIn(home, gateway).run("etcd", "client", "dns", "--dir", directory.toString());
+      assertThat(directory.resolve("ca.key")).as(result.err()).exists();
+    }
+
+    assertThat(created.resolve(".gitignore")).hasContent("*");
+    assertThat(home.resolve(".gitignore")).doesNotExist();
   }
 }

@@ -81,6 +81,31 @@ class TxnCommandTest {
   }
 
   @Test
+  void aFailedComparisonIsAConflictUnlessTheFailureRequestsWrite() {
+    String lock = "exists(lock) = false\n\nput lock me\n\n";
+
+    assertThat(cli.runWith(lock.getBytes(UTF_8), "kv", "txn").code()).isZero();
+    assertThat(cli.runWith(lock.getBytes(UTF_8), "kv", "txn").code()).isEqualTo(6);
+    Cli.Result holder = cli.runWith((lock + "get lock\n").getBytes(UTF_8), "kv", "txn");
+    assertThat(holder.out()).as(holder.err()).contains("get lock: me");
+    assertThat(holder.code()).isEqualTo(6);
+    assertThat(cli.runWith((lock + "increment tries\n").getBytes(UTF_8), "kv", "txn").code())
+        .isZero();
+  }
+
+  @Test
+  void aCountInTheFailureRequestsIsNoWrite() {
+    gateway.respond(
+        "/v1/txn", "{\"succeeded\":false,\"revision\":2,\"results\":[{\"range\":{\"count\":1}}]}");
+
+    Cli.Result result =
+        cli.runWith("exists(a) = false\n\n\ncount a\n".getBytes(UTF_8), "kv", "txn");
+
+    assertThat(result.out()).as(result.err()).startsWith("FAILURE");
+    assertThat(result.code()).isEqualTo(6);
+  }
+
+  @Test
   void programsGetTheResultAsTheApiHasIt() {
     Cli.Result result = cli.runWith(PAY.getBytes(UTF_8), "kv", "txn", "-", "-o", "jsonl");
     assertThat(result.out())

@@ -22,6 +22,8 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Restores in place and reverts of several prefixes and of patterns, such as one namespace's. */
 @Order(16)
@@ -236,7 +239,7 @@ final class SelectedKeysIT {
   @Test
   void aRevertLeavesTheCompactionKeyOfKubernetesAlone() throws Exception {
     createTenant(1);
-    String revert = "kv revert --prefix= --before " + position();
+    String revert = "kv revert --all-keys --before " + position();
     Map<String, String> right = keys();
     var _ = makeAMistake();
     put("compact_rev_key", "7");
@@ -246,6 +249,33 @@ final class SelectedKeysIT {
 
     right.put("compact_rev_key", "7");
     assertThat(keys()).isEqualTo(right);
+  }
+
+  @Test
+  void theUndoOfAnImportLeavesOtherKeysAlone(@TempDir Path directory) throws Exception {
+    createTenant(4);
+    Map<String, String> right = keys();
+    Path file = Files.writeString(directory.resolve("map"), "{\"a/1\":\"x\",\"z/1\":\"x\"}");
+    String advice = run("kv import --map " + file).err();
+    put("m/1", "later");
+
+    var _ = run(advice.substring(advice.indexOf("kv revert")).strip() + " --yes");
+
+    right.put("m/1", "later");
+    assertThat(keys()).isEqualTo(right);
+  }
+
+  @Test
+  void allKeysCanBePulled(@TempDir Path directory) throws Exception {
+    createTenant(1);
+    var _ = run("kv delete --yes --prefix /");
+    put("a/1", "x");
+    put("z", "y");
+
+    var _ = run("kv pull " + directory + " --all-keys");
+
+    assertThat(directory.resolve("a/1")).hasContent("x");
+    assertThat(directory.resolve("z")).hasContent("y");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.quorate.cli.ExitCode;
 import io.quorate.client.Kv;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Transaction;
@@ -13,6 +14,7 @@ import io.quorate.proto.op.Compare.Relation;
 import io.quorate.storage.node.NodeCalls;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
+import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.v1.Compare;
@@ -133,10 +135,12 @@ final class Transfers implements AutoCloseable {
         """
             .formatted(from, to, amount);
     Map<String, String> environment = new Cli(cluster, cluster.session()).environment();
-    return Cli.runInProcess(environment, text.getBytes(UTF_8), List.of("kv", "txn"))
-        .orFail()
-        .out()
-        .startsWith("SUCCESS");
+    Command.Ended ended = Cli.runInProcess(environment, text.getBytes(UTF_8), List.of("kv", "txn"));
+    if (ended.out().startsWith("FAILURE")) {
+      assertThat(ended.exitCode()).isEqualTo(ExitCode.CONFLICT);
+      return false;
+    }
+    return ended.orFail().out().startsWith("SUCCESS");
   }
 
   @Override

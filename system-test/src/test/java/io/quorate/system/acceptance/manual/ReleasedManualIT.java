@@ -37,7 +37,18 @@ final class ReleasedManualIT {
   /** An upgrade step, as words of the changelog and as the change that it makes to a page. */
   private record Break(String changelog, String page, String before, String after) {}
 
-  private static final List<Break> BREAKS = List.of();
+  private static final List<Break> BREAKS =
+      List.of(
+          new Break(
+              "A printed command names the context",
+              "docs/using/DELIVERY.md",
+              "--before 2027-01-05T16:29:44.869Z\n",
+              "--before 2027-01-05T16:29:44.869Z --context default@127.0.0.1:8080\n"),
+          new Break(
+              "A printed command names the context",
+              "docs/using/DELIVERY.md",
+              "--retry --wait\n",
+              "--retry --wait --context default@127.0.0.1:8080\n"));
 
   @TempDir private static Path manual;
 
