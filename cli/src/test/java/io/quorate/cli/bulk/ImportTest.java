@@ -67,7 +67,8 @@ class ImportTest {
 
   @Test
   void theUndoOfManyKeysMergesTheClosestOnes() throws IOException {
-    Stream<String> keys = IntStream.range(0, 160).mapToObj(i -> "%x/dir/%s".formatted(i % 16, i));
+    Stream<String> keys =
+        IntStream.range(0, 160).mapToObj(i -> Integer.toHexString(i % 16) + "/dir/" + i);
 
     assertThat(undoOf(keys)).matches("(--prefix \\p{XDigit}/dir/ ?){16}");
   }

@@ -114,7 +114,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     handled =
         handled.compose(_ -> read).compose(state -> create(request.getCreateRequest(), state));
     BufferBudget.Share room = shared.hub().budget().of(call.tenantId());
-    long bytes = PENDING_BYTES + request.getSerializedSize();
+    long bytes = (long) PENDING_BYTES + request.getSerializedSize();
     if (pendingCreates == MAX_PENDING_CREATES || !room.reserve(bytes)) {
       return handled;
     }

@@ -82,7 +82,9 @@ record FeedScope(KeyRanges keys, ChangeFilter filter) {
   List<KeyRange> gaps() {
     List<KeyRange> ranges = keys.ranges();
     return IntStream.range(1, ranges.size())
-        .mapToObj(next -> new KeyRange(ranges.get(next - 1).end(), ranges.get(next).start()))
+        .mapToObj(next ->
+            new KeyRange(
+                /* start= */ ranges.get(next - 1).end(), /* end= */ ranges.get(next).start()))
         .toList();
   }
 }

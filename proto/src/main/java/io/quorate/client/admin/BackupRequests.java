@@ -125,7 +125,10 @@ public interface BackupRequests {
               example = "0 3 * * *")
           String cron,
       @Schema(value = "Such as `Europe/Berlin`; absent: UTC") @Nullable String timeZone,
-      @Schema(value = "Number of latest backups to keep; absent: 7", minimum = 1, maximum = 1_000)
+      @Schema(
+              value = "Number of latest backups to keep; absent: 7, and keep_days is then 7 too",
+              minimum = 1,
+              maximum = 1_000)
           @Nullable Integer keep,
       @Schema(
               value =
@@ -230,7 +233,10 @@ public interface BackupRequests {
               example = "0 3 * * *")
           String cron,
       @Schema(value = "Such as `Europe/Berlin`; absent: UTC") @Nullable String timeZone,
-      @Schema(value = "Number of latest backups to keep; absent: 7", minimum = 1, maximum = 1_000)
+      @Schema(
+              value = "Number of latest backups to keep; absent: 7, and keep_days is then 7 too",
+              minimum = 1,
+              maximum = 1_000)
           @Nullable Integer keep,
       @Schema(
               value =
