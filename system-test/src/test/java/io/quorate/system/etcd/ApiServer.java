@@ -36,10 +36,18 @@ final class ApiServer implements AutoCloseable {
   /** The same with further flags. */
   ApiServer(EtcdCluster etcd, String tenant, List<URI> endpoints, List<String> flags)
       throws IOException {
-    Path directory = etcd.cluster().data().resolve("kube-" + tenant);
-    etcd.createTenant(tenant);
-    etcd.staff("etcd client kube --tenant " + tenant + " --dir " + directory).orFail();
-    this.ca = etcd.ca();
+    this(
+        etcd.cluster().data().resolve("kube-" + tenant),
+        etcd.ca(),
+        Stream.concat(createTenant(etcd, tenant, endpoints), flags.stream()).toList());
+  }
+
+  /**
+   * Starts a server for an existing tenant, which the flags name. The gateway's certificate and key
+   * must be beside {@code ca}.
+   */
+  ApiServer(Path directory, Path ca, List<String> flags) throws IOException {
+    this.ca = ca;
     this.port = ReservedPort.next();
     // The gateway's certificate names the loopback address, so this server uses it too.
     Path certificate = ca.resolveSibling("gateway.pem");
@@ -47,11 +55,6 @@ final class ApiServer implements AutoCloseable {
     ProcessBuilder builder =
         new ProcessBuilder(
                 "kube-apiserver",
-                "--etcd-servers="
-                    + endpoints.stream().map(URI::toString).collect(Collectors.joining(",")),
-                "--etcd-cafile=" + ca,
-                "--etcd-certfile=" + directory.resolve("kube.pem"),
-                "--etcd-keyfile=" + directory.resolve("kube.key"),
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
                 "--secure-port=" + port,
@@ -70,6 +73,19 @@ final class ApiServer implements AutoCloseable {
             .redirectOutput(directory.resolve("apiserver.txt").toFile());
     builder.command().addAll(flags);
     this.process = builder.start();
+  }
+
+  /** Returns the flags with which a server connects to the new tenant. */
+  private static Stream<String> createTenant(EtcdCluster etcd, String tenant, List<URI> endpoints)
+      throws IOException {
+    Path directory = etcd.cluster().data().resolve("kube-" + tenant);
+    etcd.createTenant(tenant);
+    etcd.staff("etcd client kube --tenant " + tenant + " --dir " + directory).orFail();
+    return Stream.of(
+        "--etcd-servers=" + endpoints.stream().map(URI::toString).collect(Collectors.joining(",")),
+        "--etcd-cafile=" + etcd.ca(),
+        "--etcd-certfile=" + directory.resolve("kube.pem"),
+        "--etcd-keyfile=" + directory.resolve("kube.key"));
   }
 
   void awaitReady() throws InterruptedException {
