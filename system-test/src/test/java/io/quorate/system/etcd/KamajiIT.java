@@ -12,6 +12,7 @@ import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
 import io.quorate.model.certs.CertificateKind;
+import io.quorate.system.harness.Command;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
@@ -220,8 +221,12 @@ class KamajiIT {
     staff("tenant create twice --shards 1");
     String client = "etcd client app --tenant twice --dir " + directory.resolve("twice");
 
-    assertThat(etcd.staff(client + " --role reader").orFail().err()).doesNotContain("ignored");
-    assertThat(etcd.staff(client + " --role owner").orFail().err()).contains("--role is ignored");
+    etcd.staff(client + " --role reader").orFail();
+
+    Command.Ended other = etcd.staff(client + " --role owner");
+
+    assertThat(other.exitCode()).isEqualTo(6);
+    assertThat(other.err()).contains("exists with other roles (reader)");
   }
 
   private static void bind(String sharedCa, String name, String tenant) throws IOException {
