@@ -3,7 +3,9 @@ package io.quorate.gateway.identity;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.DisplayNameReader;
 import io.quorate.internal.v1.SessionRecord;
+import io.quorate.internal.v1.UserRecord;
 import io.quorate.model.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -20,13 +22,13 @@ record BlockCheck(CatalogClient client, int tenantId) {
   private static final int MAX_SUGGESTIONS = 5;
 
   /** What the response to a block says about the user. */
-  record Result(@Nullable String displayName, @Nullable String warning) {
-    static final Result NONE = new Result(null, null);
+  record Result(@Nullable String displayName, @Nullable String warning, boolean isRejected) {
+    static final Result NONE = new Result(null, null, false);
   }
 
   /**
-   * Call it before the block ends the user's sessions. It never fails, because it must not prevent
-   * the block.
+   * Call it before the block ends the user's sessions. It fails only for the display name of
+   * another user, because a failed read must not prevent the block.
    */
   Future<Result> of(String username) {
     return new DisplayNameReader(client, tenantId)
@@ -34,32 +36,52 @@ record BlockCheck(CatalogClient client, int tenantId) {
         .compose(names ->
             client
                 .all(CatalogKeys.sessions(tenantId, username), SessionRecord.parser())
-                .map(sessions ->
+                .compose(sessions ->
                     names.containsKey(username)
                             || sessions.stream()
                                 .anyMatch(session -> session.getUsername().equals(username))
-                        ? new Result(names.get(username), null)
-                        : new Result(null, warning(username, names))))
+                        ? Future.succeededFuture(new Result(names.get(username), null, false))
+                        : ofUnknown(username, names)))
         .onFailure(
             failure -> log.warn("name of a block not checked error={}", failure.getMessage()))
         .otherwise(
             new Result(
-                null, "the name could not be checked, so compare it with the list of sessions"));
+                null,
+                "the name could not be checked, so compare it with the list of sessions",
+                false))
+        .compose(result ->
+            result.isRejected()
+                ? Future.failedFuture(
+                    ErrorCode.CONFLICT.error("nobody was disabled: " + result.warning()))
+                : Future.succeededFuture(result));
   }
 
-  private static String warning(String username, Map<String, String> names) {
+  /**
+   * Users may choose their display names. A disabled user's name therefore does not count, or it
+   * could prevent another user's block for good.
+   */
+  private Future<Result> ofUnknown(String username, Map<String, String> names) {
     String typed = username.substring(username.indexOf(':') + 1);
-    String others =
-        names.entrySet().stream()
-            .filter(user -> user.getValue().equalsIgnoreCase(typed))
-            .map(Map.Entry::getKey)
-            .limit(MAX_SUGGESTIONS)
-            .collect(Collectors.joining(", "));
-    return "no session belongs to "
-        + username
-        + (others.isEmpty()
-            ? ", so compare the name with the list of sessions"
-            : "; %s is the display name of %s, to whom this block does not apply"
-                .formatted(typed, others));
+    return client
+        .all(CatalogKeys.users(tenantId), UserRecord.parser())
+        .map(users -> {
+          users.stream()
+              .filter(UserRecord::getDisabled)
+              .forEach(user -> names.remove(user.getUsername()));
+          String others =
+              names.entrySet().stream()
+                  .filter(user -> user.getValue().equalsIgnoreCase(typed))
+                  .map(Map.Entry::getKey)
+                  .limit(MAX_SUGGESTIONS)
+                  .collect(Collectors.joining(", "));
+          return new Result(
+              null,
+              others.isEmpty()
+                  ? "no session belongs to %s, so compare the name with the list of sessions"
+                      .formatted(username)
+                  : "%s is the display name of %s; disable the user by that id"
+                      .formatted(typed, others),
+              !others.isEmpty());
+        });
   }
 }

@@ -169,7 +169,7 @@ final class KeycloakIT {
     assertThat(runbook.command("quorate session list")).containsPattern(ADA + " .* ada");
     assertThat(runbook.command("quorate audit list")).containsPattern(ADA + "\\S* \\[ada]");
     assertThat(runbook.attempt("quorate user disable keycloak:ada").err())
-        .contains("warning", "display name of " + ADA);
+        .contains("nobody was disabled", "display name of " + ADA);
   }
 
   @Test

@@ -197,19 +197,30 @@ final class SingleSignOnIT {
   }
 
   @Test
-  void aDisplayNameStandsBesideTheId() {
+  void aDisplayNameStandsBesideTheId() throws IOException {
     signOn("/ui/access", "u-17+leads");
     screen.waitForText("hedy (corp:u-17)@search");
     screen.waitForText("hedy (corp:u-17) (you)");
     screen.page.getByLabel("Single sign-on user").fill("corp:hedy");
     screen.button("Disable this user…").click();
     screen.page.locator("dialog button:text-is('Disable corp:hedy')").click();
-    screen.waitForText("hedy is the display name of corp:u-17");
+    screen.waitForText("nobody was disabled: hedy is the display name of corp:u-17");
+    assertThat(staff("user list --tenant search")).doesNotContain("corp:hedy");
     assertThat(screen.shoot("display-names").axe()).isEmpty();
+    screen.open("/ui/access").page.getByLabel("Single sign-on user").fill("corp:nobody");
+    screen.button("Disable this user…").click();
+    screen.page.locator("dialog button:text-is('Disable corp:nobody')").click();
+    screen.waitForText("no session belongs to corp:nobody");
     screen.open("/ui/audit").waitForText("hedy (search/corp:u-17)");
     assertThat(send("PUT", "/v1/kv/signed", "1")).doesNotContain("code");
     screen.open("/ui/keys").waitForText("by hedy (corp:u-17)");
     assertThat(send("DELETE", "/v1/kv/signed", null)).doesNotContain("code");
+
+    // A display name can't prevent a block for good.
+    staff("user disable corp:u-17 --tenant search");
+    staff("user disable corp:hedy --tenant search");
+    staff("user enable corp:u-17 --tenant search");
+    assertThat(staff("user list --tenant search")).contains("corp:hedy");
   }
 
   @ParameterizedTest
