@@ -95,7 +95,8 @@ class RevertDialog extends Dialog {
 
   /** @param {string} before @param {boolean} onlyDeleted */
   body(before, onlyDeleted) {
-    const keys = this.hasSelection() ? this.selection : { prefix: encodedText(this.folder) };
+    const folder = this.folder.length > 0 ? { prefix: encodedText(this.folder) } : { all_keys: true };
+    const keys = this.hasSelection() ? this.selection : folder;
     return { ...keys, before, only_deleted: onlyDeleted };
   }
 

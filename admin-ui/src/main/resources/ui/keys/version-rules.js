@@ -39,7 +39,7 @@ export function keysText(prefix) {
 
 /** @param {string} verb @param {string} tenant @param {Uint8Array} prefix */
 function command(verb, tenant, prefix) {
-  return `kv version-rule ${verb} --tenant ${tenant} ${argument(prefix)}`;
+  return `kv version-rule ${verb} --tenant ${tenant} ${prefix.length > 0 ? argument(prefix) : '--all-keys'}`;
 }
 
 /**

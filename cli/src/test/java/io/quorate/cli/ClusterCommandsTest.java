@@ -502,7 +502,9 @@ class ClusterCommandsTest {
     assertThat(cli.run("backup", "list", "--directory", absent).err())
         .isEqualTo("error: there is no directory " + absent + "\n");
     assertThat(cli.run("backup", "list", "--key-file", absent).code()).isEqualTo(2);
-    assertThat(cli.run("backup", "extract", "b", "-").err()).contains("by --directory or --config");
+    Cli.Result extracted = cli.run("backup", "extract", "b", "-");
+    assertThat(extracted.err()).contains("by --directory or --config");
+    assertThat(extracted.out()).isEqualTo("{\"incomplete_output\":true}\n");
   }
 
   @Test

@@ -39,6 +39,16 @@ final class EmptyPrefixTest {
           kv pull DIR --prefix=                            | give --all-keys
           kv pull DIR --prefix a --all-keys                | give either
           kv pull DIR                                      | give either
+          kv export --prefix=                              | omit it
+          kv export --prefix= -o DIR                       | omit it
+          kv import DIR --prefix=                          | omit it
+          kv scan --prefix=                                | omit it
+          kv watch --prefix=                               | omit it
+          kv push DIR --prefix a/ --exclude=               | omit it
+          kv version-rule set  10                          | or --all-keys
+          kv version-rule delete  --tenant acme            | or --all-keys
+          etcd migrate --endpoints 127.0.0.1:1 --prefix=   | omit it
+          bench put --prefix=                              | name a folder
           run --prefix= -- true                            | give --all-keys
           """)
   void allKeysAreNeverImplied(String command, String advice) {
@@ -61,7 +71,18 @@ final class EmptyPrefixTest {
 
     assertThat(run("kv revert --all-keys --before 5m --yes").err())
         .endsWith("quorate kv revert --all-keys --before g1:7\n");
-    assertThat(gateway.lastBody()).contains("\"prefix\":\"\"");
+    assertThat(gateway.lastBody()).contains("\"all_keys\":true").doesNotContain("\"prefix\":\"");
+  }
+
+  @Test
+  void aVersionRuleCanHaveAllKeys() {
+    gateway.staff(
+        "PUT /admin/v1/tenants/default/version-rules", "{\"prefix\":\"\",\"versions\":2}");
+
+    Cli.Result result = run("kv version-rule set --tenant default --all-keys 2");
+
+    assertThat(result.code()).as(result.err()).isZero();
+    assertThat(gateway.lastBody()).contains("\"prefix\":\"\"", "\"versions\":2");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static io.quorate.client.SingleKey.ofOneRevision;
 import static io.quorate.client.SingleKey.path;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Lifetime;
@@ -250,8 +251,17 @@ public final class AsyncKv {
 
   /** Deletes the earlier versions of the keys with a prefix, as {@link Kv#purgePrefix} does. */
   public CompletableFuture<PurgeResult> purgePrefix(byte[] prefix) {
-    // Gateways of earlier releases reject the member.
-    return compaction(prefix.length == 0 ? Map.of() : Map.of("prefix", prefix), KvResponses::purge);
+    if (prefix.length == 0) {
+      // A gateway of an earlier release would purge all keys.
+      return CompletableFuture.failedFuture(
+          QuorateException.invalidField("prefix", "is empty; if you mean all keys, call purgeAll"));
+    }
+    return compaction(Map.of("prefix", prefix), KvResponses::purge);
+  }
+
+  /** Deletes the earlier versions of all keys, as {@link Kv#purgeAll} does. */
+  public CompletableFuture<PurgeResult> purgeAll() {
+    return compaction(Map.of(), KvResponses::purge);
   }
 
   private static Map<String, Long> revisions(byte[] body) {

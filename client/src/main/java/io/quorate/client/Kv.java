@@ -268,9 +268,14 @@ public final class Kv {
     return Blocking.write(async.purge(key));
   }
 
-  /** As {@link #purge}, for all keys with a prefix, which may be empty. */
+  /** As {@link #purge}, for all keys with a prefix, which must not be empty. */
   public PurgeResult purgePrefix(byte[] prefix) {
     return Blocking.write(async.purgePrefix(prefix));
+  }
+
+  /** Deletes the kept versions and the history of all keys of the tenant. */
+  public PurgeResult purgeAll() {
+    return Blocking.write(async.purgeAll());
   }
 
   /** Reads one page of a scan; {@code pageToken} is null for the first. */

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.op.Author;
 import java.io.IOException;
@@ -97,7 +98,8 @@ class VersionsTest {
 
     assertThat(client.kv().purge(new byte[] {-1})).isEqualTo(new PurgeResult(3, Map.of("g1", 9L)));
     assertThat(client.kv().purgePrefix(KEY).purged()).isZero();
-    assertThat(client.kv().purgePrefix(new byte[0]).purged()).isZero();
+    assertThatThrownBy(() -> client.kv().purgePrefix(new byte[0])).hasMessageContaining("purgeAll");
+    assertThat(client.kv().purgeAll().purged()).isZero();
     assertThat(server.requests())
         .extracting(ScriptedServer.Request::body)
         .containsExactly(json("{'key':{'base64':'/w=='}}"), json("{'prefix':'k'}"), "{}");

@@ -6,6 +6,7 @@ import io.quorate.cli.Shell;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.WholeFile;
+import io.quorate.cli.bulk.FailureMark;
 import io.quorate.cli.bulk.SortedSnapshot;
 import io.quorate.cli.context.GatewayCommand;
 import io.quorate.cli.context.ResultCommand;
@@ -139,7 +140,16 @@ final class BackupFileCommands {
     String format;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+      if (Shell.isStream(file) && format.equals("ndjson")) {
+        FailureMark.guard(shell, this::extract);
+      } else {
+        extract();
+      }
+      return ExitCode.OK;
+    }
+
+    private void extract() throws IOException {
       boolean isEtcd = format.equals("etcd");
       UsageChecks.check(isEtcd || format.equals("ndjson"), "--format must be ndjson or etcd");
       StoredBackups stored =
@@ -158,7 +168,6 @@ final class BackupFileCommands {
           file,
           out -> keys[0] = isEtcd ? snapshot.writeTo(out) : stored.extract(backup, source, out));
       shell.say(keys[0] + " keys");
-      return ExitCode.OK;
     }
   }
 }

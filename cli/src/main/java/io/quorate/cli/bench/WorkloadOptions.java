@@ -79,6 +79,7 @@ final class WorkloadOptions {
       UsageChecks.check("--reads", reads, 0, 100);
       mix = Mix.reads(reads);
     }
+    UsageChecks.check(!prefix.isEmpty(), "--prefix is empty; name a folder, such as bench/");
     UsageChecks.check("--keys", keys, 1, MAX_KEYS);
     UsageChecks.check("--value-size", valueBytes, 0, Limits.MAX_VALUE_BYTES);
     UsageChecks.check(

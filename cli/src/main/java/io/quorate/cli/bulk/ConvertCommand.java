@@ -2,7 +2,6 @@ package io.quorate.cli.bulk;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
-import io.quorate.cli.Signals;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -30,9 +29,6 @@ import picocli.CommandLine.Parameters;
       "  quorate kv convert consul.json | quorate kv import -"
     })
 public final class ConvertCommand extends ShellCommand implements Callable<Integer> {
-  /** The member of the line that ends the output of a failed conversion. */
-  static final String FAILED = "conversion_failed";
-
   @Parameters(paramLabel = "FILE", description = "The export, or - for standard input.")
   String file = "";
 
@@ -40,8 +36,11 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Thread onSignal = new Thread(this::markFailed, "convert-stop");
-    Runtime.getRuntime().addShutdownHook(onSignal);
+    FailureMark.guard(shell, this::convert);
+    return ExitCode.OK;
+  }
+
+  private void convert() throws IOException, InterruptedException {
     try (BulkInput input = BulkInput.open(file, shell)) {
       Conversion.Records records = Conversion.of(input, options, false, null, shell);
       records.lines().transferTo(shell.data());
@@ -55,18 +54,6 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
                 "warning: %,d keys have a lease; `kv import` skips them",
                 records.leased()));
       }
-      return ExitCode.OK;
-    } catch (Throwable e) {
-      markFailed();
-      throw e;
-    } finally {
-      Signals.release(onSignal);
     }
-  }
-
-  /** A pipe has the exit code of its last command, for which no output is a valid, empty input. */
-  private void markFailed() {
-    shell.out().print("{\"" + FAILED + "\":true}\n");
-    shell.out().flush();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli.bulk;
 
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.SelectorOptions;
 import io.quorate.cli.Shell;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
       "",
       "With -o the records go to FILE.partial, which is renamed to FILE when it is complete.",
       "The same command resumes after an interruption, unless its revisions have been",
-      "compacted."
+      "compacted. Without -o, a failed export ends with a line that `kv import` rejects."
     },
     footer = {
       "  quorate kv export -o all.ndjson",
@@ -62,23 +63,14 @@ public final class ExportCommand extends GatewayCommand {
     Path file = file();
     UsageChecks.check(
         file != null || state == null, "--state is for an export into a file: give -o");
-    var target = connection.open(shell, ConnectionOptions.Audience.DATA);
-    ScanRequest request =
-        prefix == null
-            ? ScanRequest.all()
-            : ScanRequest.prefix(prefix.getBytes(StandardCharsets.UTF_8));
-    Exporter exporter =
-        new Exporter(
-            target.client().kv(),
-            request.withSnapshot(consistency.isSnapshot()),
-            new Progress(shell, "exported", 0));
     if (file == null) {
-      exporter.toStream(shell.data());
-      if (exporter.skipped() > 0) {
-        shell.say(exporter.summary(""));
-      }
+      FailureMark.guard(shell, this::toStream);
       return ExitCode.OK;
     }
+    ScanRequest request = request();
+    var target = connection.open(shell, ConnectionOptions.Audience.DATA);
+    Exporter exporter =
+        new Exporter(target.client().kv(), request, new Progress(shell, "exported", 0));
     Path stateFile =
         state == null ? file.resolveSibling(file.getFileName() + ".export-state") : state;
     StateFile<ExportState> kept =
@@ -101,6 +93,26 @@ public final class ExportCommand extends GatewayCommand {
     }
     shell.say(exporter.summary(" into " + file));
     return ExitCode.OK;
+  }
+
+  private ScanRequest request() {
+    SelectorOptions.checkPrefix(prefix, "omit it");
+    ScanRequest keys =
+        prefix == null
+            ? ScanRequest.all()
+            : ScanRequest.prefix(prefix.getBytes(StandardCharsets.UTF_8));
+    return keys.withSnapshot(consistency.isSnapshot());
+  }
+
+  private void toStream() throws IOException {
+    ScanRequest request = request();
+    var target = connection.open(shell, ConnectionOptions.Audience.DATA);
+    Exporter exporter =
+        new Exporter(target.client().kv(), request, new Progress(shell, "exported", 0));
+    exporter.toStream(shell.data());
+    if (exporter.skipped() > 0) {
+      shell.say(exporter.summary(""));
+    }
   }
 
   /** Null for standard output. The option is text, because a path drops its trailing slash. */

@@ -6,6 +6,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ExpectedError;
+import io.quorate.cli.SelectorOptions;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bulk.Conversion.Records;
@@ -24,6 +25,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +120,9 @@ public final class ImportCommand extends ResultCommand {
   boolean jsonValues;
 
   @Option(names = "--prefix", paramLabel = "PREFIX", description = "Put this text before each key.")
-  String prefix = "";
+  @Nullable String givenPrefix;
+
+  private String prefix = "";
 
   @Option(
       names = "--skip-equal",
@@ -159,6 +163,8 @@ public final class ImportCommand extends ResultCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    SelectorOptions.checkPrefix(givenPrefix, "omit it");
+    prefix = Objects.requireNonNullElse(givenPrefix, "");
     UsageChecks.check(
         !(isMap || jsonValues) || !(keepGoing || conversionOptions.skipOversized),
         "--map and --json-values check the whole file, so they can't be combined with --keep-going or --skip-oversized");

@@ -40,7 +40,7 @@ enum InputFormat {
 
   private static final Pattern OBJECT = Pattern.compile("(\\xef\\xbb\\xbf)?\\s*\\{\\s*\"");
   private static final Pattern RECORD_MEMBER =
-      Pattern.compile("(?i)\"(key|value|" + ConvertCommand.FAILED + ")\"");
+      Pattern.compile("(?i)\"(key|value|" + FailureMark.MEMBER + ")\"");
 
   private static final int TAR_MAGIC_AT = 257;
 

@@ -103,8 +103,9 @@ final class RecordParser {
           }
           case "mod_revision", "create_revision", "version", "modified_at", "modified_by" ->
               parser.skipChildren();
-          case ConvertCommand.FAILED ->
-              throw new MalformedJsonException("`kv convert` failed, so this input is incomplete");
+          case FailureMark.MEMBER ->
+              throw new MalformedJsonException(
+                  "`kv export` or `kv convert` failed, so this input is incomplete");
           default -> throw new MalformedJsonException("unknown member \"" + name + "\"");
         }
       }

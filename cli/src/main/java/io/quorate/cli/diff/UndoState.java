@@ -37,11 +37,16 @@ public final class UndoState {
    * Under a version rule, returns the time of the first change after a position, which outlasts the
    * history window. Otherwise returns the position.
    *
-   * @param prefix null if there is a key instead
+   * @param prefix null if there is a key instead; empty for all keys
    */
   public static String of(
       Shell shell, Admin admin, byte @Nullable [] prefix, byte @Nullable [] key, String position) {
-    return of(shell, admin, new PreviewRevert(prefix, key, position, false, null, 0));
+    return of(
+        shell,
+        admin,
+        prefix != null && prefix.length == 0
+            ? new PreviewRevert(null, null, position, false, null, 0, null, null, true)
+            : new PreviewRevert(prefix, key, position, false, null, 0));
   }
 
   /** As above, for the keys and the position of a preview whose limit is 0. */

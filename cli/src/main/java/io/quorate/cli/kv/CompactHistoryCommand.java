@@ -77,7 +77,7 @@ public final class CompactHistoryCommand extends ResultCommand {
     if (raise) {
       return new Compacted(new TreeMap<>(kv.raiseRevision()), 0);
     }
-    PurgeResult all = kv.purgePrefix(new byte[0]);
+    PurgeResult all = kv.purgeAll();
     return new Compacted(new TreeMap<>(all.revisions()), all.purged());
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.cli.kv;
 
+import io.quorate.cli.SelectorOptions;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ final class RangeOptions extends KeyOption {
 
   /** Builds a request for the selected keys; a bound that is not given is empty. */
   <T> T select(Function<byte[], T> ofPrefix, BiFunction<byte[], byte[], T> ofRange) {
+    SelectorOptions.checkPrefix(prefix, "omit it");
     return prefix != null ? ofPrefix.apply(bytes(prefix)) : ofRange.apply(bound(start), bound(end));
   }
 

@@ -215,21 +215,22 @@ final class RevertCommand extends ResultCommand {
 
   private PreviewRevert previewRequest(String state, byte @Nullable [] start, int pageKeys) {
     return new PreviewRevert(
-        bytes(selected.prefix()),
+        allKeys ? null : bytes(selected.prefix()),
         bytes(key),
         state,
         onlyDeleted,
         start,
         pageKeys,
         allBytes(selected.prefixes()),
-        allBytes(selected.patterns()));
+        allBytes(selected.patterns()),
+        allKeys ? true : null);
   }
 
   private int run(Admin admin, String state, @Nullable String plannedTime) {
     RevertInfo begun =
         admin.call(
             new StartRevert(
-                bytes(selected.prefix()),
+                allKeys ? null : bytes(selected.prefix()),
                 bytes(key),
                 state,
                 onlyDeleted,
@@ -237,7 +238,8 @@ final class RevertCommand extends ResultCommand {
                 allBytes(selected.prefixes()),
                 allBytes(selected.patterns()),
                 pause.online,
-                pause.controllersStopped));
+                pause.controllersStopped,
+                allKeys ? true : null));
     GetRevert request = new GetRevert(begun.job().jobId());
     if (!waitOption.waits) {
       print(

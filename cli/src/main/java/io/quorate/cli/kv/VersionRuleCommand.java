@@ -11,8 +11,14 @@ import io.quorate.cli.output.Units;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.VersionRuleInfo;
 import io.quorate.proto.op.VersionRules;
+import java.util.Map;
+import java.util.Stack;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate kv version-rule}: manages the rules that keep versions of keys. */
@@ -28,8 +34,31 @@ final class VersionRuleCommand extends CommandGroup {
 
   /** The rule that a command acts on. */
   static final class PrefixArgument extends KeyOption {
-    @Parameters(index = "0", paramLabel = "PREFIX", description = "The keys; empty for all.")
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "The keys.")
     String prefix;
+
+    @Option(
+        names = "--all-keys",
+        preprocessor = EmptyPrefix.class,
+        description = "All keys of the tenant, in place of PREFIX.")
+    boolean allKeys;
+
+    byte[] keys() {
+      UsageChecks.check(
+          allKeys == prefix.isEmpty(), "give either a PREFIX that is not empty, or --all-keys");
+      return bytes(prefix);
+    }
+  }
+
+  /** Lets {@code --all-keys} fill the position of PREFIX, so that VERSIONS keeps its own. */
+  static final class EmptyPrefix implements IParameterPreprocessor {
+    @Override
+    @SuppressWarnings("JdkObsolete") // The interface has a Stack.
+    public boolean preprocess(
+        Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      arguments.push("");
+      return false;
+    }
   }
 
   @Command(
@@ -42,7 +71,8 @@ final class VersionRuleCommand extends CommandGroup {
       },
       footer = {
         "  quorate kv version-rule set config/ 10",
-        "  quorate kv version-rule set config/cache/ 0"
+        "  quorate kv version-rule set config/cache/ 0",
+        "  quorate kv version-rule set --all-keys 2"
       })
   void set(
       @Mixin ResultOptions options,
@@ -55,9 +85,10 @@ final class VersionRuleCommand extends CommandGroup {
                   "Up to 100, with the current version; 0 exempts the keys from a shorter prefix's rule.")
           int versions) {
     UsageChecks.check("VERSIONS", versions, 0, VersionRules.MAX_VERSIONS);
+    byte[] keys = rule.keys();
     QuorateClient client = scope.client(options);
     options.print(
-        client.admin().setVersionRule(scope.name(client), rule.bytes(rule.prefix), versions),
+        client.admin().setVersionRule(scope.name(client), keys, versions),
         set ->
             "keeping "
                 + Units.count(set.versions(), "version")
@@ -84,7 +115,8 @@ final class VersionRuleCommand extends CommandGroup {
       footer = "  quorate kv version-rule delete config/")
   void delete(
       @Mixin GatewayOptions options, @Mixin TenantOption scope, @Mixin PrefixArgument rule) {
+    byte[] keys = rule.keys();
     QuorateClient client = scope.client(options);
-    client.admin().deleteVersionRule(scope.name(client), rule.bytes(rule.prefix));
+    client.admin().deleteVersionRule(scope.name(client), keys);
   }
 }

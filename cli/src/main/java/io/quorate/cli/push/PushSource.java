@@ -92,6 +92,7 @@ final class PushSource {
   DesiredKeys read(String prefix, Shell shell) throws IOException {
     UsageChecks.check(
         !input.isEmpty(), "the name of the directory is empty; for the current one, give .");
+    UsageChecks.check(!exclusions.contains(""), "--exclude is empty; name the keys, or omit it");
     for (String argument : schemaArguments) {
       schemas.add(new SchemaCheck(argument));
     }

@@ -154,6 +154,26 @@ class ExportTest {
   }
 
   @Test
+  void theImportRejectsTheOutputOfAFailedExport() throws IOException {
+    gateway.store().put("a", "v");
+    gateway.store().put("b", "v");
+    gateway.pageRows(1);
+    gateway.beforeRequest(request -> {
+      if (request.contains("page_token")) {
+        gateway.refuseNext(ErrorCode.PERMISSION_DENIED);
+      }
+    });
+    Cli.Result failed = cli.run("kv", "export");
+    assertThat(failed.code()).isNotZero();
+    assertThat(failed.out()).startsWith("{\"key\":\"a\"");
+
+    Path file = Files.writeString(home.resolve("out"), failed.out());
+    Cli.Result imported = cli.run("kv", "import", file.toString());
+    assertThat(imported.code()).isEqualTo(1);
+    assertThat(imported.err()).contains("this input is incomplete");
+  }
+
+  @Test
   void aFileAppearsOnlyWhenItIsComplete() {
     gateway.store().put("k", "v");
     gateway.refuseNext(ErrorCode.INTERNAL);

@@ -79,6 +79,9 @@ public record CompactRoute(
           default -> throw StrictJson.unknown(name, "revision, raise, key, prefix");
         }
       });
+      if (prefix != null && prefix.length == 0) {
+        throw QuorateException.invalidField("prefix", "is empty; if you mean all keys, omit it");
+      }
       if (revision < 0 || (revision != 0 && raise)) {
         throw QuorateException.invalidField(
             "revision", "must not be negative, and excludes 'raise'");

@@ -27,7 +27,7 @@ public interface RevertRequests {
               + " to further pages and to the revert, so that all mean the same state.")
   record PreviewRevert(
       @Schema(
-              value = "Revert the keys with this prefix; empty for all keys",
+              value = "Revert the keys with this prefix, which must not be empty",
               example = "\"users/\"")
           byte @Nullable [] prefix,
       @Schema("Revert this key instead") byte @Nullable [] key,
@@ -39,8 +39,22 @@ public interface RevertRequests {
               maximum = 10_000)
           @Nullable Integer limit,
       @Schema(KeyMatch.PREFIXES) @Nullable List<byte[]> prefixes,
-      @Schema(KeyMatch.PATTERNS) @Nullable List<byte[]> patterns)
+      @Schema(KeyMatch.PATTERNS) @Nullable List<byte[]> patterns,
+      @Schema("Revert all keys of the tenant instead") @Nullable Boolean allKeys)
       implements AdminRequest<RevertPreview> {
+    /** Creates a request for the keys that it names. */
+    public PreviewRevert(
+        byte @Nullable [] prefix,
+        byte @Nullable [] key,
+        String before,
+        boolean onlyDeleted,
+        byte @Nullable [] start,
+        @Nullable Integer limit,
+        @Nullable List<byte[]> prefixes,
+        @Nullable List<byte[]> patterns) {
+      this(prefix, key, before, onlyDeleted, start, limit, prefixes, patterns, null);
+    }
+
     /** Creates a request for one prefix or key. */
     public PreviewRevert(
         byte @Nullable [] prefix,
@@ -69,7 +83,7 @@ public interface RevertRequests {
       status = 201)
   record StartRevert(
       @Schema(
-              value = "Revert the keys with this prefix; empty for all keys",
+              value = "Revert the keys with this prefix, which must not be empty",
               example = "\"users/\"")
           byte @Nullable [] prefix,
       @Schema("Revert this key instead") byte @Nullable [] key,
@@ -84,8 +98,33 @@ public interface RevertRequests {
           @Nullable Boolean online,
       @Schema(
               "Confirms that no controller manager of Kubernetes runs. It is needed if none holds a leader lease")
-          @Nullable Boolean controllersStopped)
+          @Nullable Boolean controllersStopped,
+      @Schema("Revert all keys of the tenant instead") @Nullable Boolean allKeys)
       implements AdminRequest<RevertInfo> {
+    /** Creates a request for the keys that it names. */
+    public StartRevert(
+        byte @Nullable [] prefix,
+        byte @Nullable [] key,
+        String before,
+        boolean onlyDeleted,
+        @Nullable Boolean skipUndecided,
+        @Nullable List<byte[]> prefixes,
+        @Nullable List<byte[]> patterns,
+        @Nullable Boolean online,
+        @Nullable Boolean controllersStopped) {
+      this(
+          prefix,
+          key,
+          before,
+          onlyDeleted,
+          skipUndecided,
+          prefixes,
+          patterns,
+          online,
+          controllersStopped,
+          null);
+    }
+
     /** Creates a request for one prefix or key. */
     public StartRevert(
         byte @Nullable [] prefix,

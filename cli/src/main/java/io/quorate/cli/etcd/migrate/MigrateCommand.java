@@ -5,6 +5,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.SelectorOptions;
 import io.quorate.cli.Shell;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
@@ -16,6 +17,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.etcd.v3.RangeResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +54,9 @@ public final class MigrateCommand extends ResultCommand {
   @Mixin SourceOptions sourceOptions = new SourceOptions();
 
   @Option(names = "--prefix", paramLabel = "PREFIX", description = "Migrate only these keys.")
-  String prefix = "";
+  @Nullable String givenPrefix;
+
+  private String prefix = "";
 
   @Option(
       names = "--state",
@@ -97,6 +101,8 @@ public final class MigrateCommand extends ResultCommand {
 
   @Override
   public Integer call() throws IOException {
+    SelectorOptions.checkPrefix(givenPrefix, "omit it");
+    prefix = Objects.requireNonNullElse(givenPrefix, "");
     UsageChecks.check(
         Stream.of(once, switches, unfences).filter(given -> given).count() <= 1,
         "give only one of --once, --switch and --unfence");

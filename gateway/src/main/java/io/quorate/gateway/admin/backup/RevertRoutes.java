@@ -98,6 +98,7 @@ public record RevertRoutes(
             request.key(),
             RequestedKeys.of(
                 request.prefix(), request.prefixes(), request.patterns(), catalogs.current()),
+            Boolean.TRUE.equals(request.allKeys()),
             request.onlyDeleted());
     List<RevertScope> parts = RevertWorks.parts(scope);
     byte[] start =
@@ -126,6 +127,7 @@ public record RevertRoutes(
             request.key(),
             RequestedKeys.of(
                 request.prefix(), request.prefixes(), request.patterns(), catalogs.current()),
+            Boolean.TRUE.equals(request.allKeys()),
             request.onlyDeleted());
     for (RevertScope part : RevertWorks.parts(scope)) {
       Authorizer.requireWrite(call.caller(), RevertWorks.start(part), RevertWorks.end(part));
@@ -159,10 +161,16 @@ public record RevertRoutes(
       byte @Nullable [] prefix,
       byte @Nullable [] key,
       Optional<RequestedKeys> several,
+      boolean allKeys,
       boolean onlyDeleted) {
-    if ((prefix == null && several.isEmpty()) == (key == null)) {
+    boolean hasPrefix = prefix != null || several.isPresent();
+    if (allKeys ? hasPrefix || key != null : hasPrefix == (key != null)) {
       throw QuorateException.invalid(
-          "name either a 'prefix' or a 'key'; 'prefixes' and 'patterns' count as a prefix");
+          "name either a 'prefix' or a 'key' or 'all_keys'; 'prefixes' and 'patterns' count as a prefix");
+    }
+    if (prefix != null && prefix.length == 0) {
+      throw QuorateException.invalidField(
+          "prefix", "is empty; if you mean all keys, send 'all_keys' instead");
     }
     RevertScope.Builder scope =
         RevertScope.newBuilder()
@@ -171,7 +179,7 @@ public record RevertRoutes(
             .setOnlyDeleted(onlyDeleted);
     if (several.isPresent()) {
       scope.setSelected(several.get().selected()).setKeys(several.get().commonPrefix());
-    } else {
+    } else if (!allKeys) {
       scope.setKeys(
           ByteString.copyFrom(
               key == null ? Keys.checkBound(Objects.requireNonNull(prefix)) : Keys.check(key)));

@@ -298,4 +298,28 @@ final class LastingUndoTest {
     http("POST", "/v1/compact", "{}");
     assertThat(rejected(revert)).contains("state of purged/0, purged/1", "across a purge");
   }
+
+  @Test
+  void anEmptyPrefixIsNotAllKeys() throws IOException {
+    String time = push("all/", 1, "bad");
+    Map<String, JsonObject> requests =
+        Map.of(
+            "/v1/compact", JsonObject.of(),
+            "/admin/v1/reverts", JsonObject.of("before", time),
+            "/admin/v1/reverts:preview", JsonObject.of("before", time),
+            "/admin/v1/restores", JsonObject.of("backup", "b1"),
+            "/admin/v1/backups/b1:restore-in-place", JsonObject.of("target", "other"));
+    for (var request : requests.entrySet()) {
+      String body = request.getValue().put("prefix", "").encode();
+      Calls.Answer answer =
+          cluster
+              .calls()
+              .http("POST", request.getKey(), owner(), body, "Content-Type", "application/json");
+      assertThat(answer.status()).as("%s: %s", request.getKey(), answer.body()).isEqualTo(400);
+      assertThat(new JsonObject(answer.body()).getString("field")).isEqualTo("prefix");
+    }
+
+    assertThat(run("kv revert --all-keys --yes --before " + time)).contains("--all-keys --before");
+    assertThat(scan("all/", "value")).isEmpty();
+  }
 }

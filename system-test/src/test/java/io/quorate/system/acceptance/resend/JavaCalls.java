@@ -75,6 +75,7 @@ final class JavaCalls {
               return true;
             }));
     add("Kv.purge", () -> kv.purge(KEY));
+    add("Kv.purgeAll", kv::purgeAll);
     add("Kv.purgePrefix", () -> kv.purgePrefix(PREFIX));
     add("Kv.compact", () -> kv.compact(0));
     add("Kv.raiseRevision", kv::raiseRevision);
