@@ -43,11 +43,12 @@ export function rolesField(tenant, custom, chosen = []) {
  * @param {string} command @param {Api['KeyGrant'][]} [grants]
  */
 export function withGrants(command, grants = []) {
-  const all = grants.flatMap(({ verbs, prefix, start = '', end }) =>
+  const all = grants.flatMap(({ verbs, prefix, start = '', end = '' }) =>
     verbs.map((verb) => {
       if (typeof prefix === 'string') return options(prefix ? { [verb]: prefix } : { [`${verb}_all`]: true });
-      const isRange = !prefix && typeof start === 'string' && typeof end === 'string';
-      return isRange ? ` --${verb}-range ${quoted(start)} ${quoted(end)}` : '';
+      if (prefix || typeof start !== 'string' || typeof end !== 'string') return '';
+      if (start && end) return ` --${verb}-range ${quoted(start)} ${quoted(end)}`;
+      return options(start ? { [`${verb}_from`]: start } : { [`${verb}_below`]: end });
     }),
   );
   return all.includes('') ? '' : command + all.join('');

@@ -115,6 +115,21 @@ class RoleCommandsTest {
     assertThat(gateway.requests()).isEmpty();
   }
 
+  @Test
+  void anOpenRangeIsAnExplicitChoice() {
+    assertThat(create("--read-range", "a", "").err()).contains("error: ", "--read-from");
+    assertThat(create("--write-range", "", "n").err()).contains("error: ", "--write-below");
+    assertThat(run("create", "--read-from", "")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("create", "--write-below", "")).isEqualTo(ExitCode.USAGE);
+    assertThat(gateway.requests()).isEmpty();
+
+    assertThat(create("--read-from", "a", "--write-below", "n").err()).isEmpty();
+    assertThat(gateway.lastBody())
+        .contains(
+            "{\"verbs\":[\"read\"],\"start\":\"a\"}",
+            "{\"verbs\":[\"write\"],\"start\":\"\",\"end\":\"n\"}");
+  }
+
   private int run(String command, String... options) {
     String[] args = new String[options.length + 5];
     args[0] = "role";

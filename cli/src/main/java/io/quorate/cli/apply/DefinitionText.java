@@ -18,7 +18,7 @@ final class DefinitionText {
 
   private DefinitionText() {}
 
-  /** A definition without nulls and empty prefixes, and with units for its sizes. */
+  /** A definition without nulls, empty prefixes and empty bounds, and with units for its sizes. */
   static JsonNode tree(Object definition) {
     return tidy(ApiJson.MAPPER.valueToTree(definition));
   }
@@ -29,6 +29,9 @@ final class DefinitionText {
       object.properties().removeIf(member -> member.getValue().isNull());
       if ("".equals(object.path("prefix").textValue())) {
         object.put(YamlRecords.ALL_KEYS, true).remove("prefix");
+      }
+      if ("".equals(object.path("start").textValue())) {
+        object.remove("start");
       }
       for (String size : List.of("max_bytes", "bytes_per_second")) {
         long bytes = object.path(size).asLong();

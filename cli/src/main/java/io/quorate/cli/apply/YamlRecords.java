@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CliException;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.identity.GrantWarning;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.StorageQuota;
@@ -113,6 +114,10 @@ final class YamlRecords {
       try {
         GrantWarning.of(grant.info(), "`all_keys: true`")
             .ifPresent(warning -> warnings.accept(file.place(node) + ": " + warning));
+        UsageChecks.check(
+            Stream.of(grant.start(), grant.end())
+                .noneMatch(bound -> bound != null && bound.length == 0),
+            "'start' or 'end' is empty; if you mean an open range, omit it");
       } catch (CliException e) {
         file.error(node, String.valueOf(e.getMessage()));
         return Optional.empty();

@@ -46,6 +46,30 @@ final class GrantOptions {
       description = "Grant writes from the first KEY (inclusive) to the second (exclusive).")
   List<String> writeRange = new ArrayList<>();
 
+  @Option(
+      names = "--read-from",
+      paramLabel = "KEY",
+      description = "Grant reads of KEY and all later keys.")
+  List<String> readFrom = new ArrayList<>();
+
+  @Option(
+      names = "--read-below",
+      paramLabel = "KEY",
+      description = "Grant reads of all keys before KEY.")
+  List<String> readBelow = new ArrayList<>();
+
+  @Option(
+      names = "--write-from",
+      paramLabel = "KEY",
+      description = "Grant writes of KEY and all later keys.")
+  List<String> writeFrom = new ArrayList<>();
+
+  @Option(
+      names = "--write-below",
+      paramLabel = "KEY",
+      description = "Grant writes of all keys before KEY.")
+  List<String> writeBelow = new ArrayList<>();
+
   @Option(names = "--lock", paramLabel = "NAME", description = "Grant the use of this lock.")
   List<String> locks = new ArrayList<>();
 
@@ -71,13 +95,8 @@ final class GrantOptions {
         grants.add(GrantInfo.ofPrefix(false, true, bytes(prefix)));
       }
     }
-    for (int i = 0; i + 1 < readRange.size(); i += 2) {
-      grants.add(new GrantInfo(true, false, bytes(readRange.get(i)), bytes(readRange.get(i + 1))));
-    }
-    for (int i = 0; i + 1 < writeRange.size(); i += 2) {
-      grants.add(
-          new GrantInfo(false, true, bytes(writeRange.get(i)), bytes(writeRange.get(i + 1))));
-    }
+    grants.addAll(ranges(true, readRange, readFrom, readBelow));
+    grants.addAll(ranges(false, writeRange, writeFrom, writeBelow));
     for (String prefix : deliveries) {
       DeliveryKeys keys = new DeliveryKeys(FollowOptions.folder(prefix));
       grants.add(GrantInfo.ofPrefix(true, true, bytes(keys.folder())));
@@ -94,6 +113,22 @@ final class GrantOptions {
     UsageChecks.check(
         !grants.isEmpty(),
         "a role needs a grant: --read, --write, --read-all, --write-all, --read-range, --write-range, --lock, --election or --delivery");
+    return grants;
+  }
+
+  private static List<GrantInfo> ranges(
+      boolean reads, List<String> bounds, List<String> starts, List<String> ends) {
+    String option = reads ? "--read" : "--write";
+    UsageChecks.check(
+        !bounds.contains(""),
+        "a bound of %s-range is empty; if you mean an open range, use %s-from, %s-below or %s-all"
+            .formatted(option, option, option, option));
+    List<GrantInfo> grants = new ArrayList<>();
+    for (int i = 0; i + 1 < bounds.size(); i += 2) {
+      grants.add(new GrantInfo(reads, !reads, bytes(bounds.get(i)), bytes(bounds.get(i + 1))));
+    }
+    starts.forEach(start -> grants.add(new GrantInfo(reads, !reads, bytes(start), new byte[0])));
+    ends.forEach(end -> grants.add(new GrantInfo(reads, !reads, new byte[0], bytes(end))));
     return grants;
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.Shell;
+import io.quorate.client.admin.GrantInfo;
+import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.TenantDefinition;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
@@ -238,6 +240,21 @@ final class DefinitionFilesTest {
     assertThatThrownBy(() -> add("a.yaml", text))
         .hasMessageStartingWith("a.yaml, line 1: ")
         .hasMessageContaining("use `all_keys: true`");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"start: '', end: n", "start: a, end: ''"})
+  void anEmptyBoundOpensNoRange(String keys) {
+    String text = "tenants: {name: a, roles: {name: r, grants: {verbs: read, %s}}}".formatted(keys);
+
+    assertThatThrownBy(() -> add("a.yaml", text)).hasMessageContaining("omit it");
+  }
+
+  @Test
+  void anOpenRangeIsExportedWithoutItsEmptyBound() {
+    KeyGrant open = KeyGrant.of(new GrantInfo(true, false, new byte[0], new byte[] {'n'}));
+
+    assertThat(DefinitionText.tree(open)).hasToString("{\"verbs\":[\"read\"],\"end\":\"n\"}");
   }
 
   @Test
