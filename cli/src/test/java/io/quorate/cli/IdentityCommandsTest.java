@@ -153,6 +153,15 @@ class IdentityCommandsTest {
   }
 
   @Test
+  void gitIgnoresTheNewDirectoryOfAnAuthority() {
+    Path certs = home.resolve("certs");
+
+    assertThat(new Cli(home).run("certs", "ca", "--dir", certs.toString()).code()).isZero();
+
+    assertThat(certs.resolve(".gitignore")).hasContent("*");
+  }
+
+  @Test
   void aLogoutForgetsTheTokensWhenTheAuthoritysFileIsGone() throws IOException {
     Path certs = home.resolve("certs");
     Cli ada = new Cli(home);

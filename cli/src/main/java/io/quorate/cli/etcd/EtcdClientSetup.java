@@ -131,10 +131,6 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
       return new Credentials(access.tenant(), user, endpoints(access), null, null, null, key);
     }
     Path files = Objects.requireNonNullElse(directory, Path.of(access.tenant() + "-etcd"));
-    if (!Files.exists(files)) {
-      // The directory is often in a checkout, where `git add .` would take its keys.
-      Files.writeString(Files.createDirectories(files).resolve(".gitignore"), "*\n");
-    }
     CertificateAuthority authority =
         registered(admin, access, new CertificateAuthority(files.toAbsolutePath()));
     String from = admin.call(new UserRequests.GetUser(user, tenant)).certificatesFrom();

@@ -97,7 +97,7 @@ class CertsCommandTest {
     assertThat(directory.resolve("n1.key")).hasContent(key);
     try (Stream<Path> files = Files.list(directory)) {
       assertThat(files.map(file -> file.getFileName().toString()))
-          .containsExactlyInAnyOrder("ca.key", "ca.pem", "n1.key", "n1.pem");
+          .containsExactlyInAnyOrder(".gitignore", "ca.key", "ca.pem", "n1.key", "n1.pem");
     }
   }
 
