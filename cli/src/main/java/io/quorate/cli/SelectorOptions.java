@@ -1,7 +1,12 @@
 package io.quorate.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.model.kv.KeySelector;
+import io.quorate.proto.bytes.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +83,27 @@ public final class SelectorOptions {
                 .map(prefix -> prefix.isEmpty() ? "--all-keys" : argument("--prefix", prefix)),
             patterns.stream().map(pattern -> argument("--pattern", pattern)))
         .collect(Collectors.joining(" "));
+  }
+
+  /** The options of a revert that select exactly these keys; empty if there are no such options. */
+  public static Optional<String> argumentsOfKeys(List<byte[]> keys) {
+    List<String> names = keys.stream().map(key -> new String(key, UTF_8)).toList();
+    if (names.stream()
+        .anyMatch(
+            name -> name.contains("\ufffd") || !ControlCharacters.escape(name).equals(name))) {
+      return Optional.empty();
+    }
+    if (names.size() == 1) {
+      return Optional.of(argument("--key", names.getFirst()));
+    }
+    SelectorOptions exact = new SelectorOptions();
+    exact.patterns =
+        names.stream().map(name -> name.replace("\\", "\\\\").replace("*", "\\*")).toList();
+    boolean fits =
+        names.size() <= KeySelector.MAX_SELECTORS
+            && String.join("", exact.patterns).getBytes(UTF_8).length <= KeySelector.MAX_BYTES
+            && names.stream().noneMatch(name -> name.endsWith("/"));
+    return fits ? Optional.of(exact.arguments()) : Optional.empty();
   }
 
   private static String argument(String name, String text) {

@@ -6,6 +6,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.SelectorOptions;
 import io.quorate.cli.Shell;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -163,7 +165,7 @@ public final class PushCommand extends ResultCommand {
         new Report(false, rows, plan.unchanged(), isAtomic, before),
         applied -> "Applied " + changes + ".");
     shell.out().flush();
-    String advice = "To undo this: " + revertCommand(before);
+    String advice = undoAdvice(plan, before);
     shell.say(advice);
     if (wait.waits) {
       awaitDelivery(plan, advice);
@@ -268,7 +270,7 @@ public final class PushCommand extends ResultCommand {
     Scan current = kv.scan(plan.desired().range().withKeysOnly(true));
     plan.requireCurrent(current);
     // The writes continue while the shutdown hook runs, so it must not wait for the time.
-    String undo = "To undo this: " + revertCommand(current.position());
+    String undo = undoAdvice(plan, current.position());
     PushWriter writer = new PushWriter(kv, plan);
     Thread onSignal =
         new Thread(
@@ -290,9 +292,7 @@ public final class PushCommand extends ResultCommand {
                   writer.applied(),
                   Units.count(plan.changes().size(), "change"),
                   writer.isUncertain() ? ", and one more transaction may be applied" : ""));
-      shell.say(
-          "To undo this: "
-              + revertCommand(UndoState.ofPrefix(shell, client, prefix, current.position())));
+      shell.say(undoAdvice(plan, UndoState.ofPrefix(shell, client, prefix, current.position())));
       throw e;
     } finally {
       Signals.release(onSignal);
@@ -321,8 +321,14 @@ public final class PushCommand extends ResultCommand {
     return before;
   }
 
-  private String revertCommand(String before) {
-    return "quorate kv revert --prefix %s --before %s%s"
-        .formatted(Shell.quoted(prefix), before, connection.arguments());
+  private String undoAdvice(PushPlan plan, String before) {
+    Optional<String> changed =
+        SelectorOptions.argumentsOfKeys(plan.changes().stream().map(PushChange::key).toList());
+    return "To undo this%s: quorate kv revert %s --before %s%s"
+        .formatted(
+            changed.isPresent() ? "" : ", and all later changes of the prefix",
+            changed.orElseGet(() -> SelectorOptions.of(List.of(prefix)).arguments()),
+            before,
+            connection.arguments());
   }
 }

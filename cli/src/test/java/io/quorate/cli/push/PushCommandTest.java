@@ -146,6 +146,24 @@ class PushCommandTest {
   }
 
   @Test
+  void theUndoNamesOnlyTheChangedKeys() throws IOException {
+    assertThat(push("--yes").err()).contains("To undo this: quorate kv revert --key c/a --before");
+
+    Files.writeString(files.resolve("b*"), "1");
+    assertThat(push("--yes", "--prune").err())
+        .contains("To undo this: quorate kv revert --pattern 'c/b\\*' --pattern c/gone --before");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"c/folder/", "c/line\nbreak"})
+  void theUndoOfAKeyWithoutAPatternNamesThePrefix(String key) {
+    gateway.store().put(key, "1");
+
+    assertThat(push("--yes", "--prune", "--max-deletes=2").err())
+        .contains("and all later changes of the prefix: quorate kv revert --prefix c/ --before");
+  }
+
+  @Test
   void aLargePushSaysWhereItStopped() throws IOException {
     for (int i = 0; i < 130; i++) {
       Files.writeString(files.resolve("f" + i), "1");
@@ -156,7 +174,10 @@ class PushCommandTest {
     gateway.firstChangeAt(time);
     assertThat(push("--yes", "--online").err())
         .contains(
-            "not atomic", "stopped after 128 of 131 changes", "To undo this", "--before " + time);
+            "not atomic",
+            "stopped after 128 of 131 changes",
+            "all later changes of the prefix",
+            "--before " + time);
     Cli.Result rest = push("--yes");
     assertThat(rest.out()).contains("Applied 2 changes");
     assertThat(rest.err()).contains("--before " + time);

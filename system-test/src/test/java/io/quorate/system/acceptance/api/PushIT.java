@@ -65,8 +65,11 @@ final class PushIT {
     assertThat(messages).containsPattern("--before \\S+Z");
     assertThat(export("pushed/")).contains("f9").doesNotContain("f0");
 
+    cli.runInProcess("kv", "put", "pushed/f2.later", "1").orFail();
+
     undo(messages);
 
+    cli.runInProcess("kv", "delete", "pushed/f2.later").orFail();
     assertThat(export("pushed/")).isEqualTo(good);
   }
 

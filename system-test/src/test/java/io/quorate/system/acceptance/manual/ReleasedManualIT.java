@@ -40,6 +40,11 @@ final class ReleasedManualIT {
   private static final List<Break> BREAKS =
       List.of(
           new Break(
+              "A push's undo names the changed keys",
+              "docs/using/DELIVERY.md",
+              "revert --prefix web/ --before 2027",
+              "revert --key web/site.conf --before 2027"),
+          new Break(
               "A printed command names the context",
               "docs/using/DELIVERY.md",
               "--before 2027-01-05T16:29:44.869Z\n",
