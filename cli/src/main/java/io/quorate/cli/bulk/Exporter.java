@@ -10,9 +10,9 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.Page;
 import io.quorate.client.ScanRequest;
-import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.queue.QueueName;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -157,7 +157,7 @@ final class Exporter {
     Page page = kv.page(request, PAGE_ROWS, token);
     lines.clear();
     for (KeyValue item : page.items()) {
-      if (RevertEffect.mayHoldLock(item.key(), item.end().leaseId())) {
+      if (item.end().leaseId() != 0 && QueueName.isPlace(item.key())) {
         skipped++;
         continue;
       }

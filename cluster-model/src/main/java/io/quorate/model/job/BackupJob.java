@@ -90,6 +90,7 @@ public record BackupJob(JobRecord record) implements Job {
     report.trial = work.getTrial();
     // The backup that comes first has one part for each group.
     if (record.getResult().equals("ok")
+        && record.hasOverwrite()
         && work.hasCounts()
         && work.getCountedGroups() == record.getBackup().getPartsCount()) {
       report.changes = RestoreTally.changes(work.getCounts());
@@ -121,6 +122,11 @@ public record BackupJob(JobRecord record) implements Job {
       limits.add(
           "clients changed %s of the keys meanwhile; those were skipped, so a transaction may be undone only in part; check the keys, or stop the writers and restore again"
               .formatted(work.getCounts().getConflicts()));
+    }
+    if (!record.hasOverwrite() && work.getCounts().getSkipped() > 0) {
+      limits.add(
+          "%s keys were left out because the backup lacks their leases; `quorate backup extract` lists them with the member lease"
+              .formatted(work.getCounts().getSkipped()));
     }
     if (work.getByClocks()) {
       limits.add(

@@ -64,8 +64,8 @@ public enum RevertEffect {
 
   /**
    * Whether a key may be a place in the queue of a lock or an election, also of etcd's recipes,
-   * which end it with the lease's id. No job writes or deletes one, or a lock could have two
-   * holders, or one that does not know of it.
+   * which end it with the lease's id. No job changes one in a tenant that has clients, or a lock
+   * could have two holders, or one that does not know of it.
    */
   public static boolean mayHoldLock(byte[] key, long leaseId) {
     if (leaseId == 0) {

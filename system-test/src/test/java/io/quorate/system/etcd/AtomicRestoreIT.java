@@ -4,6 +4,7 @@ import static io.quorate.system.etcd.EtcdClient.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.RestoreInPlace;
@@ -21,6 +22,7 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
+import io.quorate.system.harness.http.Json;
 import io.quorate.system.move.Moves;
 import io.quorate.system.workload.ClientThreads;
 import io.quorate.testreport.SlowTest;
@@ -28,6 +30,8 @@ import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -137,6 +141,40 @@ class AtomicRestoreIT {
       tenant.requireEvents(SAVED_KEYS);
       assertThat(tenant.state()).isEqualTo(SAVED);
     }
+  }
+
+  @Test
+  void aNewTenantHasTheKeysThatEndInTheirLeaseInTheOrderOfTheirCreation() throws Exception {
+    etcd.createTenant("queued");
+    List<String> queue = new ArrayList<>();
+    try (QuorateClient owner = etcd.cluster().clientBuilder().build()) {
+      var _ = owner.auth().login("queued", "ann", EtcdCluster.PASSWORD);
+      for (long lease : new long[] {0xc, 0xa, 0xb}) {
+        String key = "election/" + Long.toHexString(lease);
+        var _ = owner.leases().grant(Duration.ofHours(1), lease);
+        owner.kv().put(key, new byte[(int) lease - 0xa], PutOptions.DEFAULT.endsWith(lease));
+        queue.add(key + " " + lease);
+      }
+      String backup =
+          Json.parse(etcd.owner("queued", "backup create --json --tenant queued").orFail().out())
+              .required("id")
+              .asText();
+      etcd.staff("restore start " + backup + " --into requeued").orFail();
+      etcd.staff(
+              "user create ann --tenant requeued --role owner --password-file "
+                  + etcd.cluster().data().resolve("ann.password"))
+          .orFail();
+    }
+
+    String restored = etcd.owner("requeued", "kv scan -o jsonl").orFail().out();
+    assertThat(
+            restored
+                .lines()
+                .map(Json::parse)
+                .sorted(Comparator.comparingLong(key -> key.required("create_revision").asLong()))
+                .map(key -> key.required("key").asText() + " " + key.required("lease").asText()))
+        .containsExactlyElementsOf(queue);
+    assertThat(etcd.owner("requeued", "kv export").orFail().out().lines()).hasSameSizeAs(queue);
   }
 
   private static JobInfo revert(QuorateClient owner, long revision) {

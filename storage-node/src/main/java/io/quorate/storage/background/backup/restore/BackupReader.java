@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe; blocks, with a few batches of keys in memory.
  *
  * <p>{@link NewTenantRestore} and {@link InPlaceRestore} decide what to write. Both leave out
- * expired keys and locks.
+ * expired keys and Quorate's locks.
  */
 public final class BackupReader {
   final BackupStore store;
@@ -126,7 +126,7 @@ public final class BackupReader {
         new InPlaceRestore(this, targets, backup, group.groupId(), 0).preview(targets.ranges()));
   }
 
-  /** What an in-place restore or its preview has found so far. */
+  /** What a restore or its preview has found so far. A new tenant has only skipped keys. */
   public RestoreDifferences differences() {
     return tally.result();
   }

@@ -11,6 +11,7 @@ import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.proto.op.RevisionLimits;
+import io.quorate.proto.queue.QueueName;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.background.backup.rows.RoutedRows;
 import io.quorate.storage.background.backup.rows.StateMerge;
@@ -49,6 +50,7 @@ final class NewTenantRestore {
   private final WriteBatch batch;
   private final RestoreTargets targets;
   private final RestoredLeases leases;
+  private final DeferredKeys deferred;
 
   /** By tenant, a shard that has got kept versions. */
   private final Map<Integer, Destination> withKeptVersions = new TreeMap<>();
@@ -63,6 +65,7 @@ final class NewTenantRestore {
 
   NewTenantRestore(BackupReader reader, RestoreTargets targets, BackupInfo backup) {
     this.leases = new RestoredLeases(reader, targets, backup);
+    this.deferred = new DeferredKeys(reader, targets, leases);
     this.reader = reader;
     this.work = reader.work;
     this.batch = reader.batch;
@@ -84,6 +87,7 @@ final class NewTenantRestore {
       etcdTenants.forEach(shard -> batch.revise(shard, Action.RAISE, floor));
     }
     addAll(backup, targets.ranges());
+    deferred.write();
     leases.grantShared();
     batch.flush();
     // The history has the restored versions again, and lacks some between them.
@@ -198,6 +202,7 @@ final class NewTenantRestore {
       throw ErrorCode.CONFLICT.error(
           "the backup has the authors of keys, which needs all storage nodes to be upgraded; finish the upgrade, and restore again");
     }
+    deferred.remove(storeKey);
     if (StoreKeys.isKept(place.shard())) {
       withKeptVersions.putIfAbsent(
           place.tenantId(),
@@ -210,7 +215,12 @@ final class NewTenantRestore {
       leases.grant(storeKey, place, version.leaseId());
       add(place, key, version, condition);
     } else {
-      add(place, key, Version.tombstone(0), condition);
+      // An archived change replaces an earlier version, and an earlier attempt may have written the
+      // key.
+      reader.write(place, key, null, Condition.ALWAYS);
+      if (!QueueName.isPlace(key)) {
+        deferred.add(storeKey, version);
+      }
     }
   }
 

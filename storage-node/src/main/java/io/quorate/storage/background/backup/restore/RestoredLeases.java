@@ -12,7 +12,6 @@ import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -56,18 +55,21 @@ final class RestoredLeases {
     return live;
   }
 
-  /** Whether the lease of a backup's key can be granted for its shard. Older backups have none. */
+  /**
+   * The TTL of the lease of a backup's key; 0 if it has ended, or the backup is too old to have it.
+   */
+  long ttlMs(byte[] storeKey, long leaseId) {
+    return ttls.get().getOrDefault(new Name(StoreKeys.tenantOf(storeKey), leaseId), 0L);
+  }
+
+  /** Whether the lease of a backup's key can be granted for its shard. */
   boolean has(byte[] storeKey, Destination place, long leaseId) {
-    return LeaseIds.takes(leaseId, place.shard())
-        && ttls.get().containsKey(new Name(StoreKeys.tenantOf(storeKey), leaseId));
+    return LeaseIds.takes(leaseId, place.shard()) && ttlMs(storeKey, leaseId) > 0;
   }
 
   /** Grants a lease that it {@link #has}. The next write must be the put of the key. */
   void grant(byte[] storeKey, Destination place, long leaseId) {
-    reader.batch.grant(
-        place,
-        leaseId,
-        Objects.requireNonNull(ttls.get().get(new Name(StoreKeys.tenantOf(storeKey), leaseId))));
+    reader.batch.grant(place, leaseId, ttlMs(storeKey, leaseId));
   }
 
   /**

@@ -25,6 +25,11 @@ final class SortedChanges {
             : version.value().length - before.value().length;
   }
 
+  void remove(byte[] storeKey) {
+    Version before = changes.remove(storeKey);
+    bytes -= before == null ? 0 : CHANGE_BYTES + storeKey.length + before.value().length;
+  }
+
   /** The approximate size in memory. */
   long bytes() {
     return bytes;

@@ -2,10 +2,10 @@ package io.quorate.storage.background.backup.store;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.model.backup.StoredBackups.KeySink;
-import io.quorate.model.kv.RevertEffect;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.LeaseState;
+import io.quorate.proto.queue.QueueName;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -83,7 +83,7 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
     forEachKey(
         tenant,
         entry -> {
-          if (!RevertEffect.mayHoldLock(entry.key(), entry.end().leaseId())) {
+          if (entry.end().leaseId() == 0 || !QueueName.isPlace(entry.key())) {
             Map<String, Object> record = new LinkedHashMap<>();
             record.put("key", entry.key());
             record.put("value", entry.value());

@@ -89,9 +89,7 @@ public record BackupCopier(
     long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
     BackupReader reader = new BackupReader(store, group, work, paced, cancelled, copied, saved);
     reader.restore(job, view);
-    if (kind.isInPlace()) {
-      result.setCounts(reader.differences().getCounts()).setLeastPauseMs(reader.leastPauseMs());
-    }
+    result.setCounts(reader.differences().getCounts()).setLeastPauseMs(reader.leastPauseMs());
   }
 
   /**
