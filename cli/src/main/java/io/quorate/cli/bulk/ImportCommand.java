@@ -46,7 +46,8 @@ import picocli.CommandLine.Parameters;
       "",
       "A record replaces the whole key, as a put does: \"expires_in_ms\" is its time to live, and",
       "without that it is permanent. Keys attached to a lease, such as locks and elections, are",
-      "skipped, unless --keep-leases takes them from a snapshot of etcd.",
+      "skipped, unless --keep-leases takes them from a snapshot of etcd. The exit code is 6 if a",
+      "skipped key is no lock or election.",
       "",
       "FILE can also be the output of `etcdctl snapshot save`, `etcdctl get --prefix \"\" -w json`",
       "or `consul kv export`. Such a file is checked as a whole before a key is written. Any",
@@ -282,8 +283,15 @@ public final class ImportCommand extends ResultCommand {
       var _ = kv.compact(0);
     }
     resumption.complete();
-    if (leased == null && records.leased() > 0 && in.format() == InputFormat.ETCD_SNAPSHOT) {
-      shell.say("to import the keys with a lease too, add --keep-leases");
+    boolean lacksLeases = importer.firstLeasedLine() > 0;
+    if (lacksLeases) {
+      shell.say(
+          "the keys with a lease were not imported, first that of record %s; to get them too, %s"
+              .formatted(
+                  importer.firstLeasedLine(),
+                  in.format() == InputFormat.ETCD_SNAPSHOT
+                      ? "add --keep-leases"
+                      : "restore a backup or import a snapshot of etcd instead"));
     }
     if (reader.line() == 0 && (leased == null || leased.count() == 0)) {
       shell.say("warning: " + in.name() + " has no records; check that its export succeeded");
@@ -301,7 +309,7 @@ public final class ImportCommand extends ResultCommand {
     print(report, ImportCommand::text);
     shell.out().flush();
     undo.show(shell, connection.arguments());
-    return report.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
+    return report.rejected() > 0 ? ExitCode.ERROR : lacksLeases ? ExitCode.CONFLICT : ExitCode.OK;
   }
 
   /**

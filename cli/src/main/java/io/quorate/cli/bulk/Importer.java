@@ -2,6 +2,7 @@ package io.quorate.cli.bulk;
 
 import io.quorate.client.BulkAdvice;
 import io.quorate.client.MalformedJsonException;
+import io.quorate.proto.queue.QueueName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -29,8 +30,11 @@ final class Importer {
   private final CountDownLatch ended = new CountDownLatch(1);
   private ImportWindow window;
 
-  /** The number of malformed lines since the previous window. */
-  private long malformed;
+  /** The lines since the previous window that a resumed import must report as rejected. */
+  private long unwritten;
+
+  /** The first record that was skipped for its lease, and is no lock; 0 for none. */
+  private long firstLeasedLine;
 
   private long skipped;
 
@@ -83,6 +87,10 @@ final class Importer {
     return writer.imported();
   }
 
+  long firstLeasedLine() {
+    return firstLeasedLine;
+  }
+
   private void take() throws IOException, InterruptedException {
     if (reader.blank()) {
       return;
@@ -96,12 +104,16 @@ final class Importer {
         submit(reader.positionBefore(), true);
         writer.finish();
       }
-      malformed++;
+      unwritten++;
       writer.reject(reader.line(), String.valueOf(e.getMessage()));
       return;
     }
     if (record.isLeased()) {
       skipped++;
+      if (!QueueName.isPlace(record.key())) {
+        unwritten++;
+        firstLeasedLine = firstLeasedLine == 0 ? reader.line() : firstLeasedLine;
+      }
       return;
     }
     if (window.isFull()) {
@@ -112,9 +124,9 @@ final class Importer {
 
   private void submit(InputPosition end, boolean isLast) throws InterruptedException {
     if (window.size() > 0) {
-      writer.submit(window, end.withRejected(malformed), isLast);
+      writer.submit(window, end.withRejected(unwritten), isLast);
       window = new ImportWindow(end, advice, connections);
-      malformed = 0;
+      unwritten = 0;
     }
   }
 }

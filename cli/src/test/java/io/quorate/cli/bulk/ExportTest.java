@@ -3,6 +3,7 @@ package io.quorate.cli.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Cli;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
@@ -206,7 +207,7 @@ class ExportTest {
     for (Path file : List.of(out, scanned)) {
       gateway.store().all().forEach(row -> gateway.store().delete(row.key()));
       Cli.Result imported = cli.run("kv", "import", file.toString());
-      assertThat(imported.code()).as(imported.err()).isZero();
+      assertThat(imported.code()).as("it skips the key with a lease").isEqualTo(ExitCode.CONFLICT);
       assertThat(gateway.store().all())
           .extracting(row -> row.end().expiresInMs())
           .containsExactly(3_600_000L, 1_000L);

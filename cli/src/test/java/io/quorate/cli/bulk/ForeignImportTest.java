@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Cli;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
@@ -59,7 +60,7 @@ class ForeignImportTest {
     try (InputStream in = getClass().getResourceAsStream(name)) {
       Cli.Result result = cli.runWith(in.readAllBytes(), "kv", "import", "-");
 
-      assertThat(result.code()).as(result.err()).isZero();
+      assertThat(result.code()).as(result.err()).isEqualTo(ExitCode.CONFLICT);
       assertThat(result.out()).contains("imported 324 records", "skipped 1 key of leases");
       assertThat(gateway.store().text("app/0003")).isEqualTo("new 3");
     }

@@ -191,6 +191,18 @@ class ImportTest {
     assertThat(gateway.store().get(new byte[] {-1}).value()).containsExactly(0, 1);
   }
 
+  @Test
+  void aSkippedKeyWithALeaseIsAnError() throws IOException {
+    Cli.Result result =
+        importText(
+            """
+            {"key":"a","value":"1"}
+            {"key":"token","value":"2","lease":"7"}
+            """);
+    assertThat(result.code()).isEqualTo(6);
+    assertThat(result.err()).contains("record 2");
+  }
+
   /** Exports once held the places of locks and elections, but not their leases. */
   @Test
   void aLockOfAnOlderExportIsNotHeldForEver() throws IOException {
