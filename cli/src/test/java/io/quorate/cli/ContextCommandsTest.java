@@ -148,6 +148,11 @@ class ContextCommandsTest {
     cli.with("QUORATE_TOKEN", "token-default");
     assertThat(cli.run("kv", "put", "k", "v", "--context", contextName("staging")).err())
         .contains("the token is for tenant default, not for staging");
+    cli.with("QUORATE_CONTEXT", contextName("staging"));
+    assertThat(cli.run("kv", "put", "k", "v").err())
+        .contains("the token is for tenant default, not for staging");
+    assertThat(cli.with("QUORATE_URL", "http://127.0.0.1:1").run("kv", "put", "k", "v").err())
+        .contains("QUORATE_CONTEXT");
     assertThat(gateway.store().size()).isZero();
   }
 

@@ -140,8 +140,9 @@ public final class ConnectionOptions {
       return openContext(shell, audience, address);
     }
     String source = token.isPresent() ? "QUORATE_TOKEN" : "QUORATE_ISSUER_TOKEN_FILE";
+    boolean namesContext = context != null || selector(shell, "QUORATE_CONTEXT").isPresent();
     Optional<Context> chosen =
-        address.isPresent() && context == null ? Optional.empty() : choose(shell, audience);
+        address.isPresent() && !namesContext ? Optional.empty() : choose(shell, audience);
     String server =
         address
             .or(() -> chosen.map(Context::url))
@@ -151,8 +152,17 @@ public final class ConnectionOptions {
         "%s is for the gateway in QUORATE_URL, not for %s; change that variable instead of giving --url"
             .formatted(source, server));
     String trusted = trusted(shell, chosen);
-    Optional<String> named =
-        context == null ? variable(shell, "QUORATE_TENANT") : chosen.map(Context::tenant);
+    Optional<String> named = variable(shell, "QUORATE_TENANT");
+    if (namesContext) {
+      Context meant = chosen.orElseThrow();
+      UsageChecks.check(
+          context != null
+              || (GatewayUrl.isSame(server, meant.url())
+                  && named.orElse(meant.tenant()).equals(meant.tenant())),
+          "QUORATE_CONTEXT names a context of %s at %s, but %s is for another tenant or gateway; unset one of them"
+              .formatted(meant.tenant(), meant.url(), source));
+      named = Optional.of(meant.tenant());
+    }
     String tenant =
         named.or(() -> chosen.map(Context::tenant)).orElse(token.isPresent() ? "token" : "default");
     if (tokenFile.isPresent()) {
