@@ -71,17 +71,18 @@ final class ScheduleOptions {
   ScheduleBackups request(String tenant, @Nullable BackupScheduleInfo present) {
     String chosen = or(priority.name, present, BackupScheduleInfo::priority);
     return new ScheduleBackups(
-        tenant,
-        cron,
-        or(timeZone, present, BackupScheduleInfo::timeZone),
-        or(keep, present, BackupScheduleInfo::keep),
-        or(keepDays, present, BackupScheduleInfo::keepDays),
-        or(keepWeeks, present, BackupScheduleInfo::keepWeeks),
-        or(keepMonths, present, BackupScheduleInfo::keepMonths),
-        Boolean.TRUE.equals(or(trial, present, BackupScheduleInfo::trial)),
-        or(keepWithin, present, BackupScheduleInfo::keepWithin),
-        // An older gateway rejects the member, and normal is the default.
-        JobInfo.NORMAL.equals(chosen) ? null : chosen);
+            tenant,
+            cron,
+            or(timeZone, present, BackupScheduleInfo::timeZone),
+            keep,
+            keepDays,
+            keepWeeks,
+            keepMonths,
+            Boolean.TRUE.equals(or(trial, present, BackupScheduleInfo::trial)),
+            keepWithin,
+            // An older gateway rejects the member, and normal is the default.
+            JobInfo.NORMAL.equals(chosen) ? null : chosen)
+        .retaining(present);
   }
 
   /** Says how an existing schedule has changed, by the names of the options. */

@@ -3,6 +3,7 @@ package io.quorate.client.admin;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.time.TimeText;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Backup and restore requests. Owners manage their own tenant's backups, staff those of all. */
@@ -148,6 +149,38 @@ public interface BackupRequests {
       @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch,
       @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch)
       implements AdminRequest<BackupScheduleInfo> {
+
+    /** Applies without {@code keep}, because seven hourly backups would cover only seven hours. */
+    public static final int DEFAULT_KEEP_DAYS = 7;
+
+    /**
+     * This request with the current schedule's value for each rule of retention that it omits. A
+     * schedule that keeps only a count also gets a week of days when its times change, because the
+     * same count of more frequent backups would cover less time.
+     */
+    public ScheduleBackups retaining(@Nullable BackupScheduleInfo current) {
+      if (current == null) {
+        return this;
+      }
+      boolean mayShorten =
+          keep == null
+              && !cron.equals(current.cron())
+              && current.keepWithin() == null
+              && current.keepDays() + current.keepWeeks() + current.keepMonths() == 0;
+      return new ScheduleBackups(
+          tenant,
+          cron,
+          timeZone,
+          Objects.requireNonNullElse(keep, current.keep()),
+          Objects.requireNonNullElse(keepDays, mayShorten ? DEFAULT_KEEP_DAYS : current.keepDays()),
+          Objects.requireNonNullElse(keepWeeks, current.keepWeeks()),
+          Objects.requireNonNullElse(keepMonths, current.keepMonths()),
+          trial,
+          keepWithin == null ? current.keepWithin() : keepWithin,
+          priority,
+          ifMatch,
+          ifNoneMatch);
+    }
 
     /** Creates an unconditional request. */
     public ScheduleBackups(

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The declared state of a tenant, as {@code quorate apply} reads it. A member that is absent is
  * left as it is. A member that is present is replaced as a whole, except that a disabled user stays
- * disabled unless its entry says otherwise.
+ * disabled unless its entry says otherwise, and a schedule keeps the rules of retention that it
+ * omits.
  */
 public record TenantDefinition(
     @Schema(maxLength = 63) String name,

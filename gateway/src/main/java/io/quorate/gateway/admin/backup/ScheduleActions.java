@@ -28,15 +28,13 @@ import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Actions on the schedules of backups. */
 public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
   private static final int DEFAULT_KEEP = 7;
-
-  /** Applies without {@code keep}, because seven hourly backups would cover only seven hours. */
-  private static final int DEFAULT_KEEP_DAYS = 7;
 
   public void mount(ActionRoutes routes) {
     routes.serve(
@@ -102,6 +100,15 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
         .map(changed -> schedule(ScheduledSubject.of(changed.getGroup())));
   }
 
+  /** A tenant's schedule, if it has one. */
+  public Optional<BackupScheduleInfo> find(String tenant) {
+    return catalogs
+        .tenants()
+        .find(tenant)
+        .filter(TenantRecord::hasBackupSchedule)
+        .map(found -> schedule(new ScheduledSubject(found, "", found.getBackupSchedule())));
+  }
+
   /** The requested schedule, if the caller may set it. */
   public BackupSchedule permitted(Call<ScheduleBackups> call) {
     BackupSchedule schedule = schedule(call.request());
@@ -133,7 +140,7 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
         .setKeep(Objects.requireNonNullElse(request.keep(), DEFAULT_KEEP))
         .setKeepDays(
             Objects.requireNonNullElse(
-                request.keepDays(), request.keep() == null ? DEFAULT_KEEP_DAYS : 0))
+                request.keepDays(), request.keep() == null ? ScheduleBackups.DEFAULT_KEEP_DAYS : 0))
         .setKeepWeeks(Objects.requireNonNullElse(request.keepWeeks(), 0))
         .setKeepMonths(Objects.requireNonNullElse(request.keepMonths(), 0))
         .setTrial(request.trial())

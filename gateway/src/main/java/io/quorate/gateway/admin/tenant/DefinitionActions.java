@@ -203,16 +203,17 @@ public record DefinitionActions(TenantActions tenants, ScheduleActions schedules
     }
     ScheduleBackups schedule =
         new ScheduleBackups(
-            tenant,
-            cron,
-            wanted.timeZone(),
-            wanted.keep(),
-            wanted.keepDays(),
-            wanted.keepWeeks(),
-            wanted.keepMonths(),
-            wanted.trial(),
-            wanted.keepWithin(),
-            wanted.priority());
+                tenant,
+                cron,
+                wanted.timeZone(),
+                wanted.keep(),
+                wanted.keepDays(),
+                wanted.keepWeeks(),
+                wanted.keepMonths(),
+                wanted.trial(),
+                wanted.keepWithin(),
+                wanted.priority())
+            .retaining(schedules.find(tenant).orElse(null));
     return request.setSchedule(
         schedules.permitted(new Call<>(schedule, call.caller(), call.actor())));
   }

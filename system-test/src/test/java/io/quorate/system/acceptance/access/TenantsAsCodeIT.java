@@ -178,6 +178,21 @@ final class TenantsAsCodeIT {
   }
 
   @Test
+  void aScheduleThatOmitsItsRetentionKeepsTheBackups() throws IOException {
+    String file = "tenants: [{name: retained, backup_schedule: {%s}}]";
+    apply(staff, file.formatted("cron: '@yearly', keep: 3"), "--yes").orFail();
+    apply(staff, file.formatted("cron: '@monthly'"), "--yes").orFail();
+    assertThat(export("retained")).contains("keep: 3", "keep_days: 7");
+
+    staff
+        .runInProcess("backup", "schedule", "retained", "--cron", "@monthly", "--keep-months", "12")
+        .orFail();
+    assertThat(apply(staff, file.formatted("cron: '@monthly'"), "--yes").orFail().out())
+        .startsWith("No changes");
+    assertThat(export("retained")).contains("keep_months: 12");
+  }
+
+  @Test
   void anOwnerManagesUsersButNeitherLimitsNorOtherTenants() throws IOException {
     Cli owner = new Cli(cluster, cluster.session());
     String users = "tenants: [{name: default, users: [{name: eve, roles: owner}]}]";
