@@ -261,7 +261,7 @@ public final class AsyncKv {
 
   /** Deletes the earlier versions of all keys, as {@link Kv#purgeAll} does. */
   public CompletableFuture<PurgeResult> purgeAll() {
-    return compaction(Map.of(), KvResponses::purge);
+    return compaction(Map.of("all_keys", true), KvResponses::purge);
   }
 
   private static Map<String, Long> revisions(byte[] body) {

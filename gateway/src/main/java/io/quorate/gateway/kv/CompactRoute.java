@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ public record CompactRoute(
     long revision;
     boolean hasRevision;
     boolean raise;
+    boolean allKeys;
     byte @Nullable [] key;
     byte @Nullable [] prefix;
 
@@ -76,19 +78,24 @@ public record CompactRoute(
           case "raise" -> raise = json.flag(name);
           case "key" -> key = Keys.check(json.bytes());
           case "prefix" -> prefix = Keys.checkBound(json.bytes());
-          default -> throw StrictJson.unknown(name, "revision, raise, key, prefix");
+          case "all_keys" -> allKeys = json.flag(name);
+          default -> throw StrictJson.unknown(name, "revision, raise, key, prefix, all_keys");
         }
       });
       if (prefix != null && prefix.length == 0) {
-        throw QuorateException.invalidField("prefix", "is empty; if you mean all keys, omit it");
+        throw QuorateException.invalidField(
+            "prefix", "is empty; if you mean all keys, send 'all_keys' instead");
       }
       if (revision < 0 || (revision != 0 && raise)) {
         throw QuorateException.invalidField(
             "revision", "must not be negative, and excludes 'raise'");
       }
-      if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (keepsVersions() ? 1 : 0) > 1) {
+      if (Stream.of(key != null, prefix != null, allKeys, keepsVersions())
+              .filter(isGiven -> isGiven)
+              .count()
+          != 1) {
         throw QuorateException.invalid(
-            "'key' and 'prefix' exclude each other, 'revision' and 'raise'");
+            "name exactly one of 'key', 'prefix', 'all_keys', 'revision' and 'raise'");
       }
       return this;
     }

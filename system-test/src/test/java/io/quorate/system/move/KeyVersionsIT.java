@@ -239,7 +239,7 @@ final class KeyVersionsIT {
 
     var _ = owner.kv().compact(0);
     assertThat(admin.history("config/db2")).hasSize(4);
-    admin.send("POST", "/v1/compact", "{}").expect(200);
+    admin.send("POST", "/v1/compact", "{\"all_keys\":true}").expect(200);
     assertThat(admin.history("config/db2")).containsExactly("2 by system/admin");
   }
 
@@ -308,7 +308,7 @@ final class KeyVersionsIT {
     blind.send("GET", "/admin/v1/tenants/default/version-rules", "").expect(403);
     Caller writer = new Caller("Bearer " + apiKey("eraser", "writer").apiKey());
     writer.send("POST", "/v1/compact", "{\"key\":\"config/hidden\"}").expect(403);
-    writer.send("POST", "/v1/compact", "{}").expect(403);
+    writer.send("POST", "/v1/compact", "{\"all_keys\":true}").expect(403);
     writer.send("POST", "/v1/compact", "{\"revision\":0}").expect(200);
     assertThat(admin.history("config/hidden")).hasSize(2);
   }

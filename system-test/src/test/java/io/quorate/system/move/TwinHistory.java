@@ -76,7 +76,7 @@ final class TwinHistory {
   void compact() throws Exception {
     readLiveWatches();
     movesAtCompaction = twins.moves();
-    writes.send("compact", Call.json("/v1/compact", "{}")).still().expect(200);
+    writes.send("compact", Call.json("/v1/compact", "{\"all_keys\":true}")).still().expect(200);
     twins.barrier();
     openWatches();
   }

@@ -295,20 +295,31 @@ final class LastingUndoTest {
     run(owner(), revert + " --skip-undecided --fail-on-skip", ExitCode.CONFLICT);
     assertThat(scan("purged/", "value")).isEqualTo(Map.of("purged/0", "again", "purged/1", "good"));
 
-    http("POST", "/v1/compact", "{}");
+    http("POST", "/v1/compact", "{\"all_keys\":true}");
     assertThat(rejected(revert)).contains("state of purged/0, purged/1", "across a purge");
   }
 
   @Test
   void anEmptyPrefixIsNotAllKeys() throws IOException {
     String time = push("all/", 1, "bad");
+    assertThat(
+            cluster
+                .calls()
+                .http("POST", "/v1/compact", owner(), "{}", "Content-Type", "application/json")
+                .body())
+        .contains("all_keys");
     Map<String, JsonObject> requests =
         Map.of(
-            "/v1/compact", JsonObject.of(),
-            "/admin/v1/reverts", JsonObject.of("before", time),
-            "/admin/v1/reverts:preview", JsonObject.of("before", time),
-            "/admin/v1/restores", JsonObject.of("backup", "b1"),
-            "/admin/v1/backups/b1:restore-in-place", JsonObject.of("target", "other"));
+            "/v1/compact",
+            JsonObject.of(),
+            "/admin/v1/reverts",
+            JsonObject.of("before", time),
+            "/admin/v1/reverts:preview",
+            JsonObject.of("before", time),
+            "/admin/v1/restores",
+            JsonObject.of("backup", "b1"),
+            "/admin/v1/backups/b1:restore-in-place",
+            JsonObject.of("target", "other"));
     for (var request : requests.entrySet()) {
       String body = request.getValue().put("prefix", "").encode();
       Calls.Answer answer =
