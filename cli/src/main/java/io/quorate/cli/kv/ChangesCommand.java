@@ -121,9 +121,11 @@ final class ChangesCommand extends ResultCommand {
     shell.say(
         number == 0
             ? "No changes were found."
-            : "To undo a change and all later ones: quorate kv revert %s --before TIME%s"
+            : "To undo a %s and all later ones: quorate kv revert %s%s --before TIME%s"
                 .formatted(
+                    onlyDeletions ? "deletion" : "change",
                     prefix.isEmpty() ? "--all-keys" : keys.option("--prefix", prefix),
+                    onlyDeletions ? " --only-deleted" : "",
                     connection.arguments()));
   }
 
