@@ -3,6 +3,7 @@ package io.quorate.storage.service.machine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.Actor;
@@ -40,6 +41,7 @@ import io.quorate.model.machine.MachineTokens;
 import io.quorate.model.secret.MasterKeySource;
 import io.quorate.model.secret.MasterKeys;
 import io.quorate.model.secret.RandomBytes;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.tls.ClusterCertificate;
 import io.quorate.proto.tls.ClusterCertificate.Kind;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
@@ -71,6 +73,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The service and the catalog's rules, in a cluster whose first machine is h1. */
 final class MachineServiceTest {
@@ -363,6 +367,28 @@ final class MachineServiceTest {
     assertThatThrownBy(() -> first.send(Action.RENEW)).hasMessageContaining("not registered");
   }
 
+  /** The machine commands resend these requests after a lost response. */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNRECOGNIZED")
+  void aResentRequestDoesNotUndoItsMachinesReplacement(Action action) {
+    if (action == Action.CHECK || action == Action.JOIN) {
+      first.request.setTokenSecret(token(MachineGrant.newBuilder().setReplaces("h1").build()));
+    }
+    SignedMachineRequest.Builder lost = first.signed(action);
+    lost.setAuthoritySignature(MachineSignatures.sign(lost.getRequest(), ca.key()));
+    service.handle(lost.build());
+    new Applicant("h1", "10.0.0.1")
+        .join(token(MachineGrant.newBuilder().setReplaces("h1").build()));
+    MachineRecord replaced = machine("h1");
+
+    Throwable rejection = catchThrowable(() -> service.handle(lost.build()));
+
+    assertThat(machine("h1")).isEqualTo(replaced);
+    if (action != Action.CHECK) {
+      assertThat(rejection).isInstanceOf(QuorateException.class);
+    }
+  }
+
   @Test
   void aMachineMovesOnlyAfterItsNode() throws CertificateException {
     claimHost(first, "10.0.0.9");
@@ -489,10 +515,13 @@ final class MachineServiceTest {
   }
 
   private boolean hadRecoveryFile(String name) {
+    return machine(name).getHadRecoveryFile();
+  }
+
+  private MachineRecord machine(String name) {
     return new CatalogTransaction(catalog, nowMs)
         .get(CatalogKeys.machine(name), MachineRecord.parser())
-        .orElseThrow()
-        .getHadRecoveryFile();
+        .orElseThrow();
   }
 
   @Test
