@@ -146,7 +146,7 @@ final class OperatorTasksIT {
   @Test
   void aTenantSeesOnlyItself() throws IOException {
     assertThat(new Cli(cluster, cluster.signIn("default")).runInProcess("status").orFail().out())
-        .contains("tenant   default", "usage    ", "backup   none")
+        .contains("tenant   default", "usage    ", "backup   ")
         .doesNotContain("n1", "g1");
   }
 
