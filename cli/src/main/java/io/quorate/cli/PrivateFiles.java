@@ -97,4 +97,11 @@ public final class PrivateFiles {
       // An existing file is left unchanged.
     }
   }
+
+  /** Creates a missing directory for secrets so that {@code git add .} in a checkout skips it. */
+  public static void createIgnoredByGit(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      Files.writeString(Files.createDirectories(directory).resolve(".gitignore"), "*\n");
+    }
+  }
 }

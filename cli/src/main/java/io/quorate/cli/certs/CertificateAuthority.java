@@ -71,10 +71,7 @@ public record CertificateAuthority(Path directory) {
   }
 
   private void write(Signed authority, List<X509Certificate> older) throws IOException {
-    if (!Files.exists(directory)) {
-      // The directory is often in a checkout, where `git add .` would take its keys.
-      Files.writeString(Files.createDirectories(directory).resolve(".gitignore"), "*\n");
-    }
+    PrivateFiles.createIgnoredByGit(directory);
     List<X509Certificate> all = new ArrayList<>(older);
     all.add(0, authority.certificate());
     PrivateFiles.writePair(keyFile(), Pem.of(authority.key()), certificateFile(), Pem.of(all));

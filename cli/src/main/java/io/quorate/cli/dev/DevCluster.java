@@ -2,6 +2,7 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.UsageChecks;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.model.secret.Passwords;
@@ -93,7 +94,7 @@ final class DevCluster {
   Started start(
       Wishes wishes, ProcessStarter starter, @Nullable ProcessRecord supervisor, Duration patience)
       throws IOException, InterruptedException {
-    Files.createDirectories(layout.directory());
+    PrivateFiles.createIgnoredByGit(layout.directory());
     Map<String, Process> children = new LinkedHashMap<>();
     boolean serves = false;
     try {
