@@ -90,9 +90,9 @@ final class MachineMoveIT {
         "quorate login https://127.0.0.3:%s --ca etc/quorate/ca.pem --user admin --password-file etc/quorate/"
             .formatted(ports.replaceFirst(" --port (\\d+).*", "$1"));
     on("a", login + "default.password --tenant default").orFail();
+    assertThat(on("a", "quorate kv get greeting").orFail().out()).contains("hello");
     on("a", login + "admin.password --tenant system").orFail();
     assertThat(on("a", "quorate machine list").orFail().out()).contains("127.0.0.3:");
-    assertThat(on("a", "quorate kv get greeting").orFail().out()).contains("hello");
   }
 
   @Test
