@@ -11,8 +11,11 @@ import io.quorate.client.ScanRequest;
 import io.quorate.proto.op.Limits;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The keys and values that a prefix is to have. They are in memory, so that a push writes exactly
@@ -22,9 +25,12 @@ final class DesiredKeys {
   static final int MAX_KEYS = 100_000;
   private static final long MAX_BYTES = Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 4);
 
+  private static final Pattern INDEX = Pattern.compile("(?<![^/])[0-9]+(?=/|\\z)");
+
   private final String prefix;
   private final Predicate<String> excluded;
   private final Map<ByteString, byte[]> values = new HashMap<>();
+  private final Set<String> lists = new HashSet<>();
   private long bytes;
 
   DesiredKeys(String prefix, Predicate<String> excluded) {
@@ -55,6 +61,22 @@ final class DesiredKeys {
               + ": an earlier setting also gives the key "
               + RecordFormatter.text(key.toByteArray()));
     }
+  }
+
+  /**
+   * Notes that a file has a list with that folder. A list is one value, so no other element stays.
+   */
+  void addList(String folder) {
+    lists.add(folder);
+  }
+
+  /** Whether a stored key is, or belongs to, an element of one of the files' lists. */
+  boolean isInList(KeyValue stored) {
+    String name = stored.keyText().substring(prefix.length());
+    return INDEX
+        .matcher(name)
+        .results()
+        .anyMatch(index -> lists.contains(name.substring(0, index.start())));
   }
 
   static CliException oversized(String place) {

@@ -96,7 +96,8 @@ final class PushPlan {
   }
 
   private boolean manages(ByteString key, KeyValue row) {
-    return desired.values().containsKey(key) || (prunes && !expires(row) && !desired.excludes(row));
+    return desired.values().containsKey(key)
+        || ((prunes || desired.isInList(row)) && !expires(row) && !desired.excludes(row));
   }
 
   private static boolean expires(KeyValue row) {

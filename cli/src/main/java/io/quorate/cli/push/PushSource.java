@@ -241,6 +241,9 @@ final class PushSource {
             .parse(TextFile.decode(file + ", ", bytes), its, dialect);
     validate(root, its, String.valueOf(path.getFileName()), true);
     DesiredKeys keys = new DesiredKeys(prefix, new NamePatterns(exclusions)::matches);
+    if (root.json().isArray()) {
+      keys.addList("");
+    }
     flatten(root, "", keys);
     return keys;
   }
@@ -287,6 +290,9 @@ final class PushSource {
             throw node.line().error("an escape gives half of a Unicode surrogate pair");
           }
           String path = folder + Normalizer.normalize(name, Normalizer.Form.NFC);
+          if (node.json().isArray()) {
+            keys.addList(path + "/");
+          }
           if (node.children().isEmpty()) {
             keys.add(node.line().toString(), path, node.text().getBytes(UTF_8));
           } else {
