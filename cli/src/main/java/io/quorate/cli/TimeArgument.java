@@ -64,11 +64,21 @@ public final class TimeArgument {
     return fixed;
   }
 
-  /** Parses a time. A bare number is an age in seconds. */
+  /** Parses a time. A bare number could be an age, a year or a revision, so only 0 is accepted. */
   public static class Parser implements ITypeConverter<TimeArgument> {
     @Override
     public TimeArgument convert(String given) {
-      String text = given.strip().matches("[0-9]+") ? given.strip() + "s" : given.strip();
+      String text = given.strip().equals("0") ? "0s" : given.strip();
+      if (text.matches("[0-9]+")) {
+        String position = "g1:" + text;
+        throw new TypeConversionException(
+            "%s has no unit; for an age, write %1$ss%s"
+                .formatted(
+                    text,
+                    isOtherForm(position)
+                        ? ", and for a revision a position such as " + position
+                        : ""));
+      }
       if (isOtherForm(text)) {
         return new TimeArgument(text, OptionalLong.empty());
       }

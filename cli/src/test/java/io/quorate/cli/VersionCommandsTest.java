@@ -243,4 +243,11 @@ class VersionCommandsTest {
         .contains("left alone: p1", "purged", "left alone: p0", "1 more")
         .doesNotContain("p2");
   }
+
+  @Test
+  void aRevisionIsNotTakenForAnAge() {
+    Cli.Result result = cli.run("kv", "revert", "--prefix", "c/", "--before", "412", "--yes");
+    assertThat(result.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(result.err()).contains("412s", "g1:412");
+  }
 }
