@@ -81,19 +81,19 @@ public final class AuditCommand extends CommandGroup {
     Audit audit = audit(options);
     Map<String, String> parameters = filter.parameters();
     int left = limit;
-    try (RowWriter<AuditEntry> rows = options.rows(table)) {
-      while (left > 0) {
-        parameters.put("limit", Integer.toString(Math.min(left, PAGE_ENTRIES)));
-        AuditPage page = audit.page(parameters);
-        page.items().forEach(rows::write);
-        left -= page.items().size();
-        String next = page.nextPageToken();
-        if (next == null) {
-          break;
-        }
-        parameters.put("page_token", next);
+    RowWriter<AuditEntry> rows = options.rows(table);
+    while (left > 0) {
+      parameters.put("limit", Integer.toString(Math.min(left, PAGE_ENTRIES)));
+      AuditPage page = audit.page(parameters);
+      page.items().forEach(rows::write);
+      left -= page.items().size();
+      String next = page.nextPageToken();
+      if (next == null) {
+        break;
       }
+      parameters.put("page_token", next);
     }
+    rows.end();
   }
 
   private static String who(AuditEntry entry) {

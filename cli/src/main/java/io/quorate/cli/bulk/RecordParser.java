@@ -105,7 +105,7 @@ final class RecordParser {
               parser.skipChildren();
           case FailureMark.MEMBER ->
               throw new MalformedJsonException(
-                  "`kv export` or `kv convert` failed, so this input is incomplete");
+                  "`kv export`, `kv scan` or `kv convert` failed, so this input is incomplete");
           default -> throw new MalformedJsonException("unknown member \"" + name + "\"");
         }
       }

@@ -85,13 +85,13 @@ final class ChangesCommand extends ResultCommand {
             .iterator();
     RecentChanges page;
     boolean isPartial = false;
-    try (RowWriter<Row> rows = rows(table(new AuthorColumn(client.auth(), shell)))) {
-      do {
-        page = pages.next();
-        isPartial |= page.isPartial();
-        page.items().forEach(item -> write(item, rows));
-      } while (number <= limit && !shell.out().checkError() && pages.hasNext());
-    }
+    RowWriter<Row> rows = rows(table(new AuthorColumn(client.auth(), shell)));
+    do {
+      page = pages.next();
+      isPartial |= page.isPartial();
+      page.items().forEach(item -> write(item, rows));
+    } while (number <= limit && !shell.out().checkError() && pages.hasNext());
+    rows.end();
     shell.out().flush();
     explain(page.completeSince(), isPartial);
     return ExitCode.OK;

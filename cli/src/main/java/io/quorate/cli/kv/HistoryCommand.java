@@ -44,15 +44,15 @@ final class HistoryCommand extends KeyCommand {
     QuorateClient client = client();
     Stream<HistoryRow> history = HistoryRow.of(client.browse(), keys.bytes(key));
     LongAdder listed = new LongAdder();
-    try (RowWriter<HistoryRow> rows = rows(table(new AuthorColumn(client.auth(), shell)))) {
-      history
-          .limit(limit)
-          .takeWhile(row -> !shell.out().checkError())
-          .forEach(row -> {
-            rows.write(row);
-            listed.increment();
-          });
-    }
+    RowWriter<HistoryRow> rows = rows(table(new AuthorColumn(client.auth(), shell)));
+    history
+        .limit(limit)
+        .takeWhile(row -> !shell.out().checkError())
+        .forEach(row -> {
+          rows.write(row);
+          listed.increment();
+        });
+    rows.end();
     if (listed.sum() == 0) {
       shell.say("The history has no version of this key.");
     }

@@ -72,10 +72,10 @@ final class ListKeysCommand extends ResultCommand {
         contains.isEmpty()
             ? browse.list(folder, delimiter == null ? new byte[] {'/'} : keys.bytes(delimiter))
             : browse.search(folder, keys.bytes(contains));
-    try (RowWriter<Browse.Name> rows = rows(NAMES)) {
-      // Stop when stdout is closed, for example by `head`.
-      names.takeWhile(name -> !shell.out().checkError()).forEach(rows::write);
-    }
+    RowWriter<Browse.Name> rows = rows(NAMES);
+    // Stop when stdout is closed, for example by `head`.
+    names.takeWhile(name -> !shell.out().checkError()).forEach(rows::write);
+    rows.end();
     if (delimiter == null
         && contains.isEmpty()
         && folder.length > 0

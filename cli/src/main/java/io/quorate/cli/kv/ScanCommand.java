@@ -4,6 +4,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bulk.ConsistencyOption;
+import io.quorate.cli.bulk.FailureMark;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.RowWriter;
@@ -12,6 +13,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.Scan;
 import io.quorate.client.ScanRequest;
+import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -68,7 +70,7 @@ final class ScanCommand extends ResultCommand {
   boolean reverse;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(
         keys.prefix == null || !keys.isRange(),
         "--prefix can't be combined with --start and --end");
@@ -76,6 +78,15 @@ final class ScanCommand extends ResultCommand {
     UsageChecks.check(
         before == null || before.isNow() || !consistency.isSnapshot(),
         "--before can't be combined with --consistency snapshot, which reads the present");
+    if (output.isJsonLines()) {
+      FailureMark.guard(shell, this::scan);
+    } else {
+      scan();
+    }
+    return ExitCode.OK;
+  }
+
+  private void scan() {
     ScanRequest range = keys.select(ScanRequest::prefix, ScanRequest::range);
     range = range.withLimit(limit).withKeysOnly(keysOnly).withReverse(reverse);
     Kv kv = client().kv();
@@ -85,15 +96,14 @@ final class ScanCommand extends ResultCommand {
                 .withAsOf(before == null || before.isNow() ? "" : before.forRequest())
                 .withSnapshot(consistency.isSnapshot()));
     scan.asOf().ifPresent(time -> shell.say("as of " + time));
-    try (RowWriter<KeyValue> rows = rows(table(isLong, !keysOnly))) {
-      // Stop when stdout is closed, for example by `head`.
-      while (scan.hasNext() && !shell.out().checkError()) {
-        for (int i = 0; i < ScanRequest.DEFAULT_PAGE_SIZE && scan.hasNext(); i++) {
-          rows.write(scan.next());
-        }
+    RowWriter<KeyValue> rows = rows(table(isLong, !keysOnly));
+    // Stop when stdout is closed, for example by `head`.
+    while (scan.hasNext() && !shell.out().checkError()) {
+      for (int i = 0; i < ScanRequest.DEFAULT_PAGE_SIZE && scan.hasNext(); i++) {
+        rows.write(scan.next());
       }
     }
-    return ExitCode.OK;
+    rows.end();
   }
 
   static Table<KeyValue> table(boolean isLong, boolean hasValues) {

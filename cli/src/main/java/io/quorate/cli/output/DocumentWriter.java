@@ -40,7 +40,7 @@ final class DocumentWriter<T> implements RowWriter<T> {
   }
 
   @Override
-  public void close() {
+  public void end() {
     out.print(any ? frame.end() : frame.empty());
   }
 }

@@ -42,9 +42,9 @@ public final class OutputOptions {
 
   /** Prints all rows in the requested format. */
   public <T> void print(Shell shell, Table<T> table, Iterable<? extends T> rows) {
-    try (RowWriter<T> writer = rows(shell, table)) {
-      rows.forEach(writer::write);
-    }
+    RowWriter<T> writer = rows(shell, table);
+    rows.forEach(writer::write);
+    writer.end();
   }
 
   /** Prints one result: with {@code text} by default, or as JSON or YAML if requested. */
@@ -70,5 +70,9 @@ public final class OutputOptions {
       throw new TypeConversionException(
           "\"" + value + "\" is not one of table, json, jsonl and yaml");
     }
+  }
+
+  public boolean isJsonLines() {
+    return format() == Format.JSONL;
   }
 }

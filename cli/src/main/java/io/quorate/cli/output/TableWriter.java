@@ -46,7 +46,7 @@ final class TableWriter<T> implements RowWriter<T> {
   }
 
   @Override
-  public void close() {
+  public void end() {
     if (widths.length == 0 && !waiting.isEmpty()) {
       printWaiting();
     }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExportTest {
   /** In key order, as bytes; the last ones are what JSON, shells and encodings trip over. */
@@ -154,8 +156,9 @@ class ExportTest {
         .isZero();
   }
 
-  @Test
-  void theImportRejectsTheOutputOfAFailedExport() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"kv export", "kv scan -o jsonl"})
+  void theImportRejectsTheOutputOfAFailedExport(String command) throws IOException {
     gateway.store().put("a", "v");
     gateway.store().put("b", "v");
     gateway.pageRows(1);
@@ -164,7 +167,7 @@ class ExportTest {
         gateway.refuseNext(ErrorCode.PERMISSION_DENIED);
       }
     });
-    Cli.Result failed = cli.run("kv", "export");
+    Cli.Result failed = cli.run(command.split(" "));
     assertThat(failed.code()).isNotZero();
     assertThat(failed.out()).startsWith("{\"key\":\"a\"");
 
