@@ -5,6 +5,7 @@ import io.quorate.gateway.metrics.QueueKind;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -61,7 +62,11 @@ interface BatchType<O, R> {
   /** Records the work that a node has reported. */
   void correct(WorkEstimates estimates, O operation, long work);
 
-  Buffer encode(String groupId, List<PendingOperation<O, R>> operations, RoutingTable table);
+  Buffer encode(
+      String groupId,
+      List<PendingOperation<O, R>> operations,
+      RoutingTable table,
+      @Nullable FrameTag tag);
 
   /**
    * Reads the response to a batch.
@@ -84,6 +89,11 @@ interface BatchType<O, R> {
    * not: it may have been applied, and applying it twice can undo another client's write.
    */
   boolean repeatable(O operation);
+
+  /** The same operation with a request id that makes it repeatable, if it can have one. */
+  default O withOwnId(O operation) {
+    return operation;
+  }
 
   /** The shard of a batched operation; not for types that are sent unbatched. */
   int shardOf(O operation);

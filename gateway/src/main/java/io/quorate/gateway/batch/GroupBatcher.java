@@ -11,6 +11,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
@@ -22,6 +23,7 @@ import io.quorate.runtime.pipeline.Pipeline;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -38,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Retries: a frame that was certainly not applied returns to the front of the queue, in order,
  * and goes to the presumed leader after a backoff. If it may have been applied, its writes without
- * a request id fail with an unknown outcome. Nothing waits past its deadline, so a group without a
- * leader delays only its own callers.
+ * a request id wait until {@link FrameTags} knows their outcomes. Nothing waits past its deadline,
+ * so a group without a leader delays only its own callers.
  *
  * <p>An operation that must wait at the leader, for a lock or for a two-phase commit, is sent in a
  * frame of its own, which does not count as a batch in flight. So it delays no other operation.
@@ -86,7 +88,12 @@ final class GroupBatcher<O, R> {
       long queuedNanos,
       long sentNanos,
       long work,
-      boolean waits) {
+      boolean waits,
+      @Nullable FrameTag tag) {
+    Frame<O, R> with(List<PendingOperation<O, R>> some) {
+      return new Frame<>(nodeId, some, sinceNanos, queuedNanos, sentNanos, work, waits, tag);
+    }
+
     /** The time until the earliest deadline of its operations. */
     long leastLeftNanos(long now) {
       return operations.stream().mapToLong(each -> each.deadlineNanos - now).min().orElse(0);
@@ -110,6 +117,7 @@ final class GroupBatcher<O, R> {
   private final GroupLeader leader;
   private final GroupSharing sharing;
   private final GroupDelay delay;
+  private final FrameTags tags;
   private final Pipeline pipeline = new Pipeline();
   private final boolean isOfOneTenant;
   private final ResponseSizes responseSizes;
@@ -118,7 +126,10 @@ final class GroupBatcher<O, R> {
   private final NearestReplica nearest;
   private final Set<Frame<O, R>> inFlight = new LinkedHashSet<>();
 
-  /** The frames that wait at the leader. {@link TenantLoad} bounds their number. */
+  /**
+   * The frames that wait at the leader, or for their outcomes. {@link TenantLoad} bounds their
+   * number.
+   */
   private final Set<Frame<O, R>> waiting = new LinkedHashSet<>();
 
   private final BatchCoalescer.Member coalescer;
@@ -143,6 +154,7 @@ final class GroupBatcher<O, R> {
       NearestReplica nearest,
       GroupSharing sharing,
       GroupDelay delay,
+      FrameTags tags,
       boolean isOfOneTenant,
       ResponseSizes responseSizes,
       Rerouter<O, R> rerouter) {
@@ -155,6 +167,7 @@ final class GroupBatcher<O, R> {
     this.nearest = nearest;
     this.sharing = sharing;
     this.delay = delay;
+    this.tags = tags;
     this.isOfOneTenant = isOfOneTenant;
     this.responseSizes = responseSizes;
     this.rerouter = rerouter;
@@ -333,12 +346,21 @@ final class GroupBatcher<O, R> {
       queued = Math.min(queued, pending.queuedNanos);
       latest = Math.max(latest, pending.deadlineNanos);
     }
-    Frame<O, R> frame = new Frame<>(target(now), operations, since, queued, now, work, false);
+    Frame<O, R> frame =
+        new Frame<>(
+            target(now),
+            operations,
+            since,
+            queued,
+            now,
+            work,
+            false,
+            traits.writes() ? tags.next() : null);
     workInFlight += work;
     pipeline.sent(now);
     inFlight.add(frame);
     coalescer.sent(operations.size());
-    Buffer bytes = type.encode(group.groupId(), operations, shared.routing().table());
+    Buffer bytes = type.encode(group.groupId(), operations, shared.routing().table(), frame.tag());
     shared.metrics().batch(traits.batchKind(), operations.size(), bytes.length());
     shared
         .metrics()
@@ -367,6 +389,8 @@ final class GroupBatcher<O, R> {
         || WriteOrder.sendable(List.of(pending), timer, this::sendWaiting).isEmpty()) {
       return;
     }
+    // Such a write takes several log entries, or several groups, so no tag could find its outcome.
+    pending.operation = type.withOwnId(pending.operation);
     long now = timer.nanoTime();
     int leftMs = (int) Math.max(1, (pending.deadlineNanos - now) / 1_000_000);
     Frame<O, R> frame =
@@ -377,13 +401,14 @@ final class GroupBatcher<O, R> {
             pending.queuedNanos,
             now,
             pending.work,
-            true);
+            true,
+            null);
     waiting.add(frame);
     Buffer bytes =
         Buffer.buffer(
                 WriteFrames.writeWait(Math.max(1, leftMs * 3 / 4), new ByteWriter(8)).toByteArray())
             .appendBuffer(
-                type.encode(group.groupId(), frame.operations(), shared.routing().table()));
+                type.encode(group.groupId(), frame.operations(), shared.routing().table(), null));
     shared
         .nodes()
         .call(frame.nodeId(), traits.method(), bytes, leftMs)
@@ -433,7 +458,9 @@ final class GroupBatcher<O, R> {
 
   private void read(Frame<O, R> frame, Buffer response) {
     Reply<R> reply;
+    boolean isOfOtherTerm;
     try {
+      isOfOtherTerm = frame.tag() != null && tags.isOfOtherTerm(frame.tag(), response);
       reply = type.decode(response);
       if (reply instanceof Reply.Results<R> results
           && results.results().size() != frame.operations().size()) {
@@ -444,7 +471,12 @@ final class GroupBatcher<O, R> {
       failed(frame, ErrorCode.OUTCOME_UNKNOWN, detail, "");
       return;
     }
-    if (reply instanceof Reply.Failed<R> failed) {
+    if (isOfOtherTerm
+        && reply instanceof Reply.Failed<R> failed
+        && failed.code() == ErrorCode.NOT_LEADER) {
+      leader.answered(frame.nodeId());
+      putBack(frame.operations());
+    } else if (reply instanceof Reply.Failed<R> failed) {
       failed(frame, failed.code(), failed.detail(), failed.leaderId());
     } else if (reply instanceof Reply.Results<R> results) {
       recordTimes(frame, null, results.times());
@@ -600,16 +632,48 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** Retries the operations that are safe to resend; the rest fail with an unknown outcome. */
+  /** Retries the operations that are safe to resend, and looks up the outcomes of the others. */
   private void repeat(Frame<O, R> frame, String detail) {
-    for (PendingOperation<O, R> pending : frame.operations()) {
-      if (!type.repeatable(pending.operation)) {
+    FrameTag tag = frame.tag();
+    List<PendingOperation<O, R>> again = new ArrayList<>();
+    BitSet unknown = new BitSet();
+    for (int i = 0; i < frame.operations().size(); i++) {
+      PendingOperation<O, R> pending = frame.operations().get(i);
+      if (type.repeatable(pending.operation)) {
+        pending.maybeApplied |= traits.writes();
+        again.add(pending);
+      } else if (tag == null) {
         pending.fail(ErrorCode.OUTCOME_UNKNOWN, detail);
-      } else if (traits.writes()) {
-        pending.maybeApplied = true;
+      } else if (tag.seen().term() == 0) {
+        // No leader has logged a frame that only requests the term.
+        again.add(pending);
+      } else {
+        unknown.set(i);
       }
     }
-    retry(frame, false);
+    if (tag != null && !unknown.isEmpty()) {
+      lookUp(frame, tag, unknown);
+    }
+    retry(frame.with(again), false);
+  }
+
+  /** Completes the writes at those positions that were applied, and sends the others again. */
+  private void lookUp(Frame<O, R> lost, FrameTag tag, BitSet positions) {
+    Frame<O, R> frame = lost.with(positions.stream().mapToObj(lost.operations()::get).toList());
+    waiting.add(frame);
+    tags.lookUp(
+        tag,
+        type,
+        () -> group,
+        () -> !frame.operations().stream().allMatch(PendingOperation::done),
+        results -> {
+          waiting.remove(frame);
+          positions.stream()
+              .filter(i -> i < results.size() && type.refusal(results.get(i)) == null)
+              .forEach(i -> lost.operations().get(i).complete(results.get(i)));
+          putBack(frame.operations());
+          pumpSoon();
+        });
   }
 
   private void fail(Frame<O, R> frame, ErrorCode code, String detail) {

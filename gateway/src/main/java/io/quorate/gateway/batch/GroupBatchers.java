@@ -24,11 +24,12 @@ final class GroupBatchers {
   private final ResponseSizes leases = new ResponseSizes();
   private final Map<String, Group> groups = new HashMap<>();
 
-  private static final class Group {
+  private final class Group {
     final GroupLeader leader = new GroupLeader();
     final NearestReplica nearest = new NearestReplica();
     final GroupSharing sharing = new GroupSharing();
     final GroupDelay delay = new GroupDelay();
+    final FrameTags tags = new FrameTags(shared, leader);
 
     /** The common batchers by their types, and those of one tenant by their flows. */
     final Map<Object, GroupBatcher<?, ?>> batchers = new LinkedHashMap<>();
@@ -81,6 +82,7 @@ final class GroupBatchers {
                         group.nearest,
                         group.sharing,
                         group.delay,
+                        group.tags,
                         !isCommon,
                         sizes(type),
                         new Rerouting<>(type)));

@@ -6,6 +6,7 @@ import io.quorate.model.routing.RoutingTable;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Entry;
@@ -132,7 +133,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   public Buffer encode(
       String groupId,
       List<PendingOperation<ReadOperation, ReadResult>> operations,
-      RoutingTable table) {
+      RoutingTable table,
+      @Nullable FrameTag tag) {
     List<ReadOperation> reads = new ArrayList<>(operations.size());
     int bytes = OVERHEAD_BYTES;
     for (PendingOperation<ReadOperation, ReadResult> pending : operations) {

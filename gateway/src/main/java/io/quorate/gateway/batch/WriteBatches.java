@@ -3,17 +3,21 @@ package io.quorate.gateway.batch;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.catalog.LostShards;
 import io.quorate.model.routing.RoutingTable;
+import io.quorate.model.secret.RandomBytes;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RequestId;
 import io.quorate.runtime.fair.WorkEstimates;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,13 +66,16 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
 
   @Override
   public Buffer encode(
-      String groupId, List<PendingOperation<Operation, Outcome>> operations, RoutingTable table) {
+      String groupId,
+      List<PendingOperation<Operation, Outcome>> operations,
+      RoutingTable table,
+      @Nullable FrameTag tag) {
     int bytes = OVERHEAD_BYTES + groupId.length();
     for (PendingOperation<Operation, Outcome> pending : operations) {
       bytes += pending.bytes;
     }
     ByteWriter out = new ByteWriter(bytes);
-    WriteFrames.beginRequest(groupId, operations.size(), out);
+    WriteFrames.beginRequest(groupId, operations.size(), tag == null ? out : tag.write(out));
     for (PendingOperation<Operation, Outcome> pending : operations) {
       out.sized(
           pending.bytes,
@@ -106,6 +113,16 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
   @Override
   public boolean repeatable(Operation operation) {
     return operation instanceof Operation.Idempotent;
+  }
+
+  /** The group would have to store what a transaction reads, and limits that. */
+  @Override
+  public Operation withOwnId(Operation operation) {
+    if (repeatable(operation) || (operation instanceof Operation.OfTxn of && of.txn().reads())) {
+      return operation;
+    }
+    ByteBuffer random = ByteBuffer.wrap(RandomBytes.of(2 * Long.BYTES));
+    return Operation.Idempotent.of(new RequestId(random.getLong(), random.getLong()), operation);
   }
 
   @Override

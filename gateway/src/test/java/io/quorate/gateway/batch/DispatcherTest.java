@@ -1030,12 +1030,19 @@ final class DispatcherTest {
     loop.run();
     String leader = nodes.last().nodeId();
     nodes.last().answer(Reply.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
+    Operation waiting = nodes.last().writes().getFirst();
     nodes.last().lost(ErrorCode.OUTCOME_UNKNOWN);
 
     put("b");
     loop.advance(10);
 
-    assertThat(keys(nodes.last())).containsExactly("b");
+    assertThat(keys(nodes.last())).containsExactly("a", "b");
+    assertThat(nodes.last().writes().getFirst())
+        .isInstanceOfSatisfying(
+            Operation.Idempotent.class,
+            again ->
+                assertThat(again.requestId())
+                    .isEqualTo(((Operation.Idempotent) waiting).requestId()));
     assertThat(nodes.last().nodeId()).isEqualTo(leader);
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
@@ -191,14 +192,17 @@ final class SimulatedNode {
     int patienceMs = WriteFrames.readPatience(in);
     if (method.equals(Methods.DATA_WRITE.fullName())) {
       WriteFrames.Request frame = WriteFrames.readRequest(in);
-      Consumer<Reply<Outcome>> done = answer -> reply.accept(writeReply(answer));
       Group group = serving(frame.groupId());
+      Consumer<Reply<Outcome>> done =
+          answer ->
+              reply.accept(
+                  writeReply(
+                      answer,
+                      group == null || frame.tag() == null ? FrameTag.Seen.NOTHING : group.seen()));
       if (group == null) {
         done.accept(new Reply.Failed<>(ErrorCode.NOT_LEADER, "not here", ""));
-      } else if (frame.waitMs() > 0) {
-        new WaitingCalls(group, frame.waitMs()).write(frame.operations(), done);
       } else {
-        group.write(frame.operations(), patienceMs, done);
+        group.write(frame, patienceMs, done);
         requireBounded(group);
       }
     } else {
@@ -272,13 +276,13 @@ final class SimulatedNode {
     return reply;
   }
 
-  private Buffer writeReply(Reply<Outcome> reply) {
+  private Buffer writeReply(Reply<Outcome> reply, FrameTag.Seen seen) {
     world.require(
         !(reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.INTERNAL),
         Invariant.NOTHING_ELSE_IS_THROWN,
         reply::toString);
     ByteWriter out = new ByteWriter(256);
-    WriteFrames.writeReply(withQuorumTrip(reply), out);
+    WriteFrames.writeReply(withQuorumTrip(reply), seen.write(out));
     return Buffer.buffer(out.toByteArray());
   }
 

@@ -9,16 +9,19 @@ import io.quorate.proto.op.Outcome;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encoding of a batch of writes for one group, and of its reply. The operations stay encoded
  * ({@link io.quorate.proto.op.OperationCodec}), since they are appended to the log unchanged.
  *
  * <pre>
- * request  = [patience] [wait] version:u8=1 group:string count:varint (length:varint operation){count}
+ * request  = [patience] [tag] [wait] version:u8=1 group:string count:varint (length:varint operation){count}
  * patience = 129 patienceMs:varint
+ * tag      = 130 id:i64 term:varint index:varint
  * wait     = 128 waitMs:varint
- * response = version:u8=1 (0 count:varint outcome{count} | 255 count:varint outcome{count} times
+ * response = [130 term:varint index:varint]
+ *            version:u8=1 (0 count:varint outcome{count} | 255 count:varint outcome{count} times
  *            | 254 count:varint outcome{count} (0 | 1 times) state work:varint{count}
  *            | error:u8 detail:string leader:string)
  * state    = isShared:u8 | (2 + isShared):u8 quorumTripMicros:varint
@@ -63,8 +66,11 @@ public final class WriteFrames {
    * A parsed request whose operations are still encoded.
    *
    * @param waitMs how long it may wait for locks, or for the groups of a transaction; 0: it may not
+   * @param tag without operations, it requests the outcomes of the frame that had this tag. None in
+   *     the reply means that the frame was not applied, and never will be.
    */
-  public record Request(String groupId, List<byte[]> operations, int waitMs) {}
+  public record Request(
+      String groupId, List<byte[]> operations, int waitMs, @Nullable FrameTag tag) {}
 
   /** Begins a request that may wait. It needs the format level {@code TRANSACTIONS}. */
   public static ByteWriter writeWait(int waitMs, ByteWriter out) {
@@ -86,6 +92,7 @@ public final class WriteFrames {
   }
 
   public static Request readRequest(ByteReader in) {
+    FrameTag tag = FrameTag.read(in);
     int waitMs = readWait(in);
     Request request =
         new Request(
@@ -94,7 +101,8 @@ public final class WriteFrames {
                 "operations",
                 Limits.MAX_FRAME_OPERATIONS,
                 operation -> operation.bytes("operation", Limits.MAX_FRAME_BYTES)),
-            waitMs);
+            waitMs,
+            tag);
     in.end();
     return request;
   }
@@ -146,6 +154,7 @@ public final class WriteFrames {
   }
 
   static <T> Reply<T> readReply(ByteReader in, String what, Function<ByteReader, T> result) {
+    var _ = FrameTag.Seen.read(in);
     requireVersion(in.u8());
     int error = in.u8();
     Reply<T> reply =

@@ -328,7 +328,7 @@ class FramesTest {
         Map.ofEntries(
             entry(
                 "write-request",
-                new WriteFrames.Request("g1", List.of(KEY, VALUE, new byte[0]), 0)),
+                new WriteFrames.Request("g1", List.of(KEY, VALUE, new byte[0]), 0, null)),
             entry("write-reply", outcomes()),
             entry("write-failed", failed()),
             entry("write-reply-txn", transactions()),

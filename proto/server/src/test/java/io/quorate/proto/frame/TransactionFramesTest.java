@@ -31,7 +31,13 @@ class TransactionFramesTest {
     assertThat(out.toByteArray()).isEqualTo(golden);
     assertThat(ReadFrames.readRequest(new ByteReader(golden))).isEqualTo(request);
     assertThat(WriteFrames.readRequest(new ByteReader(hex("80 ac02 01 026731 00"))))
-        .isEqualTo(new WriteFrames.Request("g1", List.of(), 300));
+        .isEqualTo(new WriteFrames.Request("g1", List.of(), 300, null));
+    assertThat(
+            WriteFrames.readRequest(new ByteReader(hex("82 0000000000000007 03 ac02 01 026731 00")))
+                .tag())
+        .isEqualTo(new FrameTag(7, new FrameTag.Seen(3, 300)));
+    assertThat(FrameTag.Seen.read(new ByteReader(hex("82 03 ac02"))))
+        .isEqualTo(new FrameTag.Seen(3, 300));
   }
 
   @Test

@@ -85,6 +85,7 @@ final class Applier {
   private final TxnApplier transactions;
   private final UsageCounts usage;
   private final DeletedValues deletedValues;
+  private final RecentFrames frames;
   private final Checkpoints checkpoints = new Checkpoints();
   private volatile StoredHolds holds;
   private Ownership ownership;
@@ -125,6 +126,7 @@ final class Applier {
         OwnershipRecords.read(store).withMoves(moves.written()).withPauses(pauses.records());
     Position position = store.position();
     this.appliedIndex = position.appliedIndex();
+    this.frames = new RecentFrames(appliedIndex);
     this.appliedTerm = position.appliedTerm();
     this.revision = position.revision();
     this.compactRevision = position.compactRevision();
@@ -178,6 +180,10 @@ final class Applier {
   /** For any thread. */
   StoredHolds storedHolds() {
     return holds;
+  }
+
+  RecentFrames frames() {
+    return frames;
   }
 
   long lastRaise() {
@@ -236,6 +242,7 @@ final class Applier {
     if (deletedValues.endEntry()) {
       compactRevision = revision;
     }
+    frames.add(entry.commands(), results, index, term);
     return results;
   }
 
@@ -290,7 +297,7 @@ final class Applier {
       case COMPACT_KEYSPACE -> compact((Command.CompactKeyspace) command);
       case ERASE -> erase((Command.Erase) command);
       case PAUSE -> pause((Command.Pause) command);
-      case LIMIT_DELETIONS -> CommandResult.DONE;
+      case LIMIT_DELETIONS, FRAME -> CommandResult.DONE;
       case CHECKPOINT -> {
         long checksum = writer.stateChecksum(position());
         checkpoints.apply((Command.Checkpoint) command, appliedIndex, revision, checksum);

@@ -277,6 +277,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return applier.requests();
   }
 
+  public RecentFrames frames() {
+    return applier.frames();
+  }
+
   /** Whether the operation is a retry of an idempotent write in the published state. */
   public boolean hasApplied(Operation operation) {
     if (!(operation instanceof Operation.Idempotent write)) {

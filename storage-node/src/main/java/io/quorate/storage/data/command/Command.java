@@ -14,6 +14,7 @@ import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.mvcc.Keyspaces;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +37,8 @@ public sealed interface Command {
     COMMIT_STEP(11),
     ERASE(12),
     LIMIT_DELETIONS(13),
-    PAUSE(14);
+    PAUSE(14),
+    FRAME(15);
 
     private static final Kind[] ALL = values();
 
@@ -69,7 +71,8 @@ public sealed interface Command {
           COMPACT_KEYSPACE,
           ERASE,
           LIMIT_DELETIONS,
-          PAUSE ->
+          PAUSE,
+          FRAME ->
           false;
     };
   }
@@ -286,6 +289,19 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.LIMIT_DELETIONS;
+    }
+  }
+
+  /**
+   * Precedes the writes of a tagged frame, and changes no state. It needs the format level {@code
+   * SAFE_DEFAULTS}.
+   *
+   * @param logged which of the frame's operations follow; admission control has rejected the others
+   */
+  record Frame(long id, BitSet logged) implements Command {
+    @Override
+    public Kind kind() {
+      return Kind.FRAME;
     }
   }
 

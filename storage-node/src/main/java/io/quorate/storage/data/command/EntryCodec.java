@@ -9,6 +9,7 @@ import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -34,6 +35,7 @@ import java.util.List;
  * erase     (12) = step:u8
  * limit     (13) = bytes:varint pacedBytes:varint isDiskFull:u8
  * pause     (14) = step:u8 tenant:varint jobId:varint catalogRevision:varint
+ * frame     (15) = id:i64 logged:bytes, a little-endian set of bits
  * </pre>
  *
  * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
@@ -97,6 +99,10 @@ public final class EntryCodec {
             out.u8(pause.step().code).varint(pause.tenantId());
             yield out.varint(pause.jobId()).varint(pause.catalogRevision());
           }
+          case FRAME -> {
+            Command.Frame frame = (Command.Frame) command;
+            yield out.i64(frame.id()).bytes(frame.logged().toByteArray());
+          }
           case COMPACT -> out.varint(((Command.Compact) command).revision());
           case COMPACT_KEYSPACE -> {
             Command.CompactKeyspace compact = (Command.CompactKeyspace) command;
@@ -141,6 +147,10 @@ public final class EntryCodec {
                     in.boundedVarint("tenant", Integer.MAX_VALUE),
                     in.varint(),
                     in.varint());
+            case FRAME ->
+                new Command.Frame(
+                    in.i64(),
+                    BitSet.valueOf(in.bytes("logged operations", Limits.MAX_FRAME_OPERATIONS)));
             case COMPACT -> new Command.Compact(in.varint());
             case COMPACT_KEYSPACE -> new Command.CompactKeyspace(in.varint(), in.varint());
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());

@@ -4,9 +4,11 @@ import io.quorate.internal.v1.TxnReply;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -194,9 +196,33 @@ public final class Group implements AutoCloseable {
    * @param patienceMs how long they may wait for other tenants' work; 0: they may not
    */
   public void write(List<byte[]> operations, int patienceMs, Consumer<Reply<Outcome>> done) {
-    if (!isFenced(done)) {
-      writes.write(operations, patienceMs, admission, false, replies(done));
+    write(operations, null, patienceMs, done);
+  }
+
+  /**
+   * Serves a gateway's frame of writes. Its reply must begin with {@link #seen} if it has a tag.
+   */
+  public void write(WriteFrames.Request frame, int patienceMs, Consumer<Reply<Outcome>> done) {
+    if (frame.waitMs() == 0) {
+      write(frame.operations(), frame.tag(), patienceMs, done);
+    } else {
+      new WaitingCalls(this, frame.waitMs()).write(frame.operations(), done);
     }
+  }
+
+  private void write(
+      List<byte[]> operations,
+      @Nullable FrameTag tag,
+      int patienceMs,
+      Consumer<Reply<Outcome>> done) {
+    if (!isFenced(done)) {
+      writes.write(operations, tag, patienceMs, admission, false, replies(done));
+    }
+  }
+
+  /** What a gateway needs to tag its next frames. */
+  public FrameTag.Seen seen() {
+    return writes.seen();
   }
 
   /**
@@ -205,7 +231,7 @@ public final class Group implements AutoCloseable {
    */
   void restore(List<byte[]> encoded, Consumer<Reply<Outcome>> done) {
     if (!isFenced(done)) {
-      writes.write(encoded, 0, admission, true, replies(done));
+      writes.write(encoded, null, 0, admission, true, replies(done));
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.Operation;
@@ -14,9 +15,11 @@ import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,7 @@ final class PendingWrite implements QueuedCommands {
   private final List<byte[]> operations;
   private final List<Command.Data> decoded;
   private final Outcome.@Nullable Refused[] refusals;
+  private final @Nullable FrameTag tag;
   private final long arrivedNanos;
   private final Consumer<Reply<Outcome>> done;
   private final GroupWork group;
@@ -48,11 +52,13 @@ final class PendingWrite implements QueuedCommands {
    */
   PendingWrite(
       List<byte[]> operations,
+      @Nullable FrameTag tag,
       Function<Operation, Outcome.@Nullable Refused> refusal,
       GroupWork group,
       long arrivedNanos,
       Consumer<Reply<Outcome>> done) {
     this.operations = operations;
+    this.tag = tag;
     this.decoded = new ArrayList<>(operations.size());
     this.refusals = new Outcome.Refused[operations.size()];
     this.arrivedNanos = arrivedNanos;
@@ -91,7 +97,17 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public int operations() {
-    return accepted;
+    return accepted + marks();
+  }
+
+  /** The number of commands that precede the writes in the log. */
+  private int marks() {
+    return tag == null || accepted == 0 ? 0 : 1;
+  }
+
+  @Override
+  public boolean acceptsTerm(long term) {
+    return tag == null || tag.seen().term() == term;
   }
 
   @Override
@@ -131,7 +147,7 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public void worked(long[] ofEntry, int from) {
-    int next = from;
+    int next = from + marks();
     long total = 0;
     for (int i = 0; i < work.length; i++) {
       if (isAccepted(i)) {
@@ -181,6 +197,11 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public void addTo(EntryBuilder entry) {
+    if (tag != null) {
+      BitSet logged = new BitSet(refusals.length);
+      IntStream.range(0, refusals.length).filter(this::isAccepted).forEach(logged::set);
+      entry.add(new Command.Frame(tag.id(), logged));
+    }
     for (int i = 0; i < decoded.size(); i++) {
       if (isAccepted(i)) {
         entry.add(operations.get(i), decoded.get(i));
@@ -209,7 +230,7 @@ final class PendingWrite implements QueuedCommands {
 
   private List<Outcome> outcomes(List<CommandResult> results) {
     List<Outcome> outcomes = new ArrayList<>(decoded.size());
-    int next = 0;
+    int next = marks();
     for (int i = 0; i < decoded.size(); i++) {
       Outcome.Refused refusal = refusals[i];
       outcomes.add(

@@ -248,6 +248,12 @@ final class Proposer {
       entry.rejected(RaftReplica.Rejection.SHUTTING_DOWN, "the group is closed");
       return;
     }
+    for (QueuedCommands pending : batch.requests()) {
+      if (!pending.acceptsTerm(stamp.term())) {
+        entry.rejected(RaftReplica.Rejection.NOT_LEADER, "the term has changed");
+        return;
+      }
+    }
     try {
       replica.propose(built.bytes(), stamp.term(), entry);
     } catch (RuntimeException e) {

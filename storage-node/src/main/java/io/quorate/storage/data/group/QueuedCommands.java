@@ -29,6 +29,11 @@ interface QueuedCommands {
     return 0;
   }
 
+  /** Whether the commands may enter the log in that term. */
+  default boolean acceptsTerm(long term) {
+    return true;
+  }
+
   /** Whether the commands can delete keys of tenants. */
   default boolean mayDelete() {
     return false;

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
@@ -57,15 +58,19 @@ record WriteService(
    */
   void write(
       List<byte[]> operations,
+      @Nullable FrameTag tag,
       int patienceMs,
       Admission rules,
       boolean isOfJob,
       Consumer<Reply<Outcome>> done) {
     if (operations.isEmpty()) {
-      done.accept(new Reply.Results<>(List.of()));
+      done.accept(tag == null ? new Reply.Results<>(List.of()) : outcomesOf(tag));
       return;
     }
     ErrorCode refused = reads.refusal();
+    if (refused == null && tag != null && tag.seen().term() != clock.now().term()) {
+      refused = ErrorCode.NOT_LEADER;
+    }
     if (refused == null && operations.size() > Limits.MAX_FRAME_OPERATIONS) {
       refused = ErrorCode.INVALID_ARGUMENT;
     }
@@ -79,6 +84,7 @@ record WriteService(
       write =
           new PendingWrite(
               operations,
+              tag,
               operation ->
                   needsOtherGroups(operation)
                       ? new Outcome.Refused(ErrorCode.CROSS_SHARD_TXN)
@@ -99,6 +105,25 @@ record WriteService(
     } else {
       work.admit(write, patienceMs, proposer);
     }
+  }
+
+  /** The term is 0 unless this replica leads. */
+  FrameTag.Seen seen() {
+    return new FrameTag.Seen(clock.now().term(), machine.appliedIndex());
+  }
+
+  private Reply<Outcome> outcomesOf(FrameTag tag) {
+    FrameTag.Seen leader = seen();
+    ErrorCode refused = leader.term() == 0 ? ErrorCode.NOT_LEADER : reads.refusal();
+    if (refused != null) {
+      return new Reply.Failed<>(refused, refused.title());
+    }
+    return machine
+        .frames()
+        .outcomesOf(tag, leader)
+        .<Reply<Outcome>>map(Reply.Results::new)
+        .orElseGet(() ->
+            new Reply.Failed<>(ErrorCode.OUTCOME_UNKNOWN, "the leader does not know the frame"));
   }
 
   /**

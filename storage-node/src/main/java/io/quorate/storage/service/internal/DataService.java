@@ -84,11 +84,11 @@ public final class DataService implements Service {
       WriteFrames.Request request = WriteFrames.readRequest(frame);
       Group group = serving(request.groupId());
       pending.began(group, request.operations().size());
-      if (request.waitMs() == 0) {
-        group.write(request.operations(), patienceMs, pending);
-      } else {
-        new WaitingCalls(group, request.waitMs()).write(request.operations(), pending);
+      if (request.tag() != null) {
+        pending.writer =
+            (reply, to) -> format.outcomeWriter().accept(reply, group.seen().write(to));
       }
+      group.write(request, patienceMs, pending);
     });
   }
 

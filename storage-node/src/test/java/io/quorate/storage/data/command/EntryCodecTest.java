@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,6 +85,7 @@ class EntryCodecTest {
     samples.put("remove-tenant", List.of(new Command.RemoveTenant(7, 1_000)));
     samples.put(
         "compact-keyspace", List.of(new Command.CompactKeyspace(Keyspaces.ofTenant(7), 300)));
+    samples.put("frame", List.of(new Command.Frame(7, BitSet.valueOf(new byte[] {5}))));
     samples.put("limit-deletions", List.of(new Command.LimitDeletions(300, 100, true)));
     samples.put("raise-revision", List.of(new Command.RaiseRevision(1L << 50, 300)));
     ShardMove move = ShardMove.newBuilder().setMoveId(9).setTenantId(7).setLastShard(3).build();

@@ -58,6 +58,7 @@ class GroupWriteTest {
     PendingWrite write =
         new PendingWrite(
             List.of(GroupFixture.bytes(refused), accepted),
+            null,
             operation -> operation.tenantId() == 2 ? FULL : null,
             new GroupWork(
                 new GroupClock(0, () -> 0, () -> 0),
