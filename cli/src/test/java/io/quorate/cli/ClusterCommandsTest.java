@@ -863,4 +863,18 @@ class ClusterCommandsTest {
         .containsPattern("T11:30:00Z +2027-01-01T11:30:02Z .* a gap, but no changes are missing");
     assertThat(status.err()).contains("Gaps from 2027-01-01T03:00:00Z to 2027-01-01T11:59:00Z: 2");
   }
+
+  @Test
+  void aSupportBundleNamesNoKeys() {
+    gateway.staff(
+        "GET /admin/v1/jobs",
+        """
+        {"items":[{"job_id":"8","kind":"kv.revert","target":"key/sessions/secret","state":"ok",
+        "description":"Revert keys of acme",
+          "subject":"ann","started_at":"2026-01-01T00:05:00Z"}]}\
+        """);
+    assertThat(cli.run("cluster", "bundle").out())
+        .contains("key/…")
+        .doesNotContain("sessions/secret");
+  }
 }

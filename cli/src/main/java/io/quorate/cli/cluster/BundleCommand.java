@@ -16,6 +16,7 @@ import io.quorate.client.admin.ClusterRequests.GetMetrics;
 import io.quorate.client.admin.ClusterRequests.ListNodes;
 import io.quorate.client.admin.GroupRequests.ListGroups;
 import io.quorate.client.admin.MemberRequests.ListJobs;
+import io.quorate.model.audit.KeyEvents;
 import io.quorate.proto.error.QuorateException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -53,6 +54,13 @@ public final class BundleCommand extends GatewayOptions implements Runnable {
     ObjectNode bundle = JsonNodeFactory.instance.objectNode();
     bundle.put("created_at", Instant.now().toString());
     PARTS.forEach((name, request) -> bundle.set(name, part(admin, request)));
+    for (JsonNode job : bundle.findParents("target")) {
+      String target = job.get("target").asText();
+      if (KeyEvents.isTarget(target)) {
+        // A revert or a deletion names a tenant's keys.
+        ((ObjectNode) job).put("target", target.substring(0, target.indexOf('/')) + "/…");
+      }
+    }
     shell.out().println(bundle);
   }
 
