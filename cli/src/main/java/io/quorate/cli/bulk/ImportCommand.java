@@ -13,10 +13,12 @@ import io.quorate.cli.bulk.Conversion.Records;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.diff.DiffOption;
+import io.quorate.cli.kv.EarlierVersions;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Auth;
 import io.quorate.client.BulkAdvice;
 import io.quorate.client.Kv;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -55,7 +57,7 @@ import picocli.CommandLine.Parameters;
       "temporary files in $TMPDIR.",
       "A snapshot that is imported into a tenant with one shard also raises its revision and",
       "compacts its history, so that the caches of etcd's clients reload. That can't be undone,",
-      "so it needs a confirmation if the tenant has keys.",
+      "so it needs a confirmation if the tenant has keys or a history.",
       "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
       "interruption. It skips the requests that the cluster has acknowledged. It does not",
@@ -231,10 +233,13 @@ public final class ImportCommand extends ResultCommand {
     }
     BulkSender sender = BulkSender.connect(kv, retryFor);
     boolean isOfEtcd = in.format() == InputFormat.ETCD_SNAPSHOT && sender.advice().shards() == 1;
-    if (isOfEtcd && start.lines() == 0 && !confirmation.isSkipped() && hasKeys(kv)) {
+    if (isOfEtcd
+        && start.lines() == 0
+        && !confirmation.isSkipped()
+        && mayHaveData(target.client())) {
       confirmation.ask(
           shell,
-          "The tenant already has keys. This import compacts its history, so it can't be undone.",
+          "The tenant may have keys, or deleted ones that `kv revert` can bring back. This import compacts its history, so neither can be undone.",
           "import");
     }
     boolean replacesEtcd = isOfEtcd && raise(kv, records.revision());
@@ -337,11 +342,14 @@ public final class ImportCommand extends ResultCommand {
     }
   }
 
-  /** A caller who can't read all keys can't compact the history either. */
-  private static boolean hasKeys(Kv kv) {
+  /** A caller may compact the history without the right to read it. */
+  private static boolean mayHaveData(QuorateClient client) {
     ScanRequest first = ScanRequest.all().withLimit(1).withKeysOnly(true);
-    return ExpectedError.emptyIf(ErrorCode.PERMISSION_DENIED, () -> kv.scan(first).hasNext())
-        .orElse(false);
+    return ExpectedError.emptyIf(
+            ErrorCode.PERMISSION_DENIED,
+            () ->
+                client.kv().scan(first).hasNext() || EarlierVersions.mayExist(client, new byte[0]))
+        .orElse(true);
   }
 
   private static String text(Report report) {

@@ -109,10 +109,7 @@ final class PurgeCommand extends ResultCommand {
   /** This serves only a warning, so its failure must not keep a secret from being purged. */
   private boolean mayHaveVersions(QuorateClient client, byte[] prefix) {
     try {
-      return client
-          .browse()
-          .changes(prefix, false, null, 1)
-          .anyMatch(page -> page.isPartial() || !page.items().isEmpty());
+      return EarlierVersions.mayExist(client, prefix);
     } catch (QuorateException e) {
       shell.say(
           "No current key has this prefix, so check it. Deleted keys can't be listed: "

@@ -46,6 +46,12 @@ class ForeignImportTest {
   void start() throws IOException {
     gateway = new FakeGateway();
     cli = Cli.signedIn(home, gateway).with("TMPDIR", scratch.toString());
+    recentChanges("");
+  }
+
+  private void recentChanges(String items) {
+    gateway.respond(
+        "/v1/changes", "{\"complete_since\":\"2026-01-01T00:00:00Z\",\"items\":[" + items + "]}");
   }
 
   @AfterEach
@@ -64,6 +70,19 @@ class ForeignImportTest {
       assertThat(result.out()).contains("imported 324 records", "skipped 1 key of leases");
       assertThat(gateway.store().text("app/0003")).isEqualTo("new 3");
     }
+  }
+
+  @Test
+  void aSnapshotDoesNotEraseTheHistoryOfAnEmptiedTenantUnasked() throws IOException {
+    recentChanges(
+        """
+        {"modified_at":"2026-01-01T00:00:00Z","modified_by":{"user":"ci"},"keys":[{"key":"gone","revision":9,"version":0}]}\
+        """);
+    try (InputStream in = getClass().getResourceAsStream("etcd-3.4-snapshot.db.gz")) {
+      assertThat(cli.runWith(in.readAllBytes(), "kv", "import", "-").code())
+          .isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+    }
+    assertThat(gateway.requests()).doesNotContain("POST /v1/compact");
   }
 
   @Test

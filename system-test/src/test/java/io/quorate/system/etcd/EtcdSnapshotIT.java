@@ -333,8 +333,9 @@ class EtcdSnapshotIT {
       put(source, "lock/3c", 0x3c);
       Path file = save("lock");
 
-      assertThat(etcd.owner("lock-copy", "kv import " + file).orFail().err())
-          .contains("add --keep-leases", "raise-revisions --above");
+      Command.Ended incomplete = etcd.owner("lock-copy", "kv import " + file);
+      assertThat(incomplete.exitCode()).isEqualTo(ExitCode.CONFLICT);
+      assertThat(incomplete.err()).contains("add --keep-leases", "raise-revisions --above");
       assertThat(keys(copy, true)).isEmpty();
       etcd.owner("lock-copy", "kv import " + file + " --keep-leases --yes").orFail();
 

@@ -2,6 +2,7 @@ package io.quorate.cli.etcd.migrate;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.etcd.migrate.MigrationState.Parties;
+import io.quorate.cli.kv.EarlierVersions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;
@@ -37,6 +38,10 @@ final class MigrationChecks {
     if (client.kv().scan(ScanRequest.all().withKeysOnly(true).withLimit(1)).hasNext()
         || !client.leases().list().isEmpty()) {
       throw CliException.conflict("the tenant has keys or leases; migrate into a new one");
+    }
+    if (EarlierVersions.mayExist(client, new byte[0])) {
+      throw CliException.conflict(
+          "the tenant has deleted keys, which a migration would erase; migrate into a new one, or erase them first with: quorate kv compact");
     }
   }
 
