@@ -23,6 +23,7 @@ import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
+import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.StorageQuota;
@@ -646,8 +647,12 @@ final class AdminRoutesTest {
   }
 
   private void serveUpgraded() {
+    serveAt(FormatLevel.OPERATIONS);
+  }
+
+  private void serveAt(FormatLevel level) {
     CatalogView.Builder catalog = cluster.catalog().toBuilder();
-    catalog.getClusterBuilder().setFormatLevel(FormatLevel.OPERATIONS.number());
+    catalog.getClusterBuilder().setFormatLevel(level.number());
     server.close();
     serve(catalog.build());
   }
@@ -741,10 +746,15 @@ final class AdminRoutesTest {
   }
 
   @Test
-  void aClusterIsRestoredIntoAnEmptyOne() {
+  void aClusterIsRestoredIntoAnEmptyOneAtItsLatestTimeAndTakesOver() {
+    serveAt(FormatLevel.FLEET);
     addBackup("system", 0);
     setKeys(0);
     assertThat(restoreCluster().statusCode()).isEqualTo(201);
+
+    RestoreBackupRequest restore = nodes.changes.getLast().getRestoreBackup();
+    assertThat(restore.getUntilMs()).as("0 would leave out the archive").isNotZero();
+    assertThat(restore.hasTakeover()).isTrue();
   }
 
   @Test

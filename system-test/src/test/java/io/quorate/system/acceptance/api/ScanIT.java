@@ -105,7 +105,12 @@ final class ScanIT {
     try {
       for (int scan = 0; scan < 100; scan++) {
         List<Long> counts =
-            http.items("/v1/kv?consistency=snapshot&limit=9&prefix=" + prefix).stream()
+            http
+                .items(
+                    "/v1/kv?limit=9&prefix="
+                        + prefix
+                        + (scan % 2 == 0 ? "" : "&consistency=snapshot"))
+                .stream()
                 .map(item -> Long.valueOf(item.required("value").textValue()))
                 .toList();
 
@@ -131,6 +136,7 @@ final class ScanIT {
             .runInProcess("kv", "export", "--prefix", prefix, "--consistency", "snapshot");
 
     assertThat(http.page(snapshot).has("as_of")).isTrue();
+    assertThat(http.page(scan).has("as_of")).as("the default over several groups").isTrue();
     assertThat(lines.header("Quorate-As-Of")).isPresent();
     assertThat(exported.orFail().out().lines()).hasSize(3);
     expectProblem(
