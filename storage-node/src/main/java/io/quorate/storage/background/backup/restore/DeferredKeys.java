@@ -29,7 +29,9 @@ final class DeferredKeys {
   }
 
   void add(byte[] storeKey, Version version) {
-    keys.add(storeKey, version);
+    keys.add(
+        storeKey,
+        leases.ttlMs(storeKey, version.leaseId()) == 0 ? version.withoutValue() : version);
     if (keys.bytes() >= MAX_BYTES) {
       write();
     }
@@ -44,10 +46,10 @@ final class DeferredKeys {
    * Writes the keys in the order of their creation, and counts those without a lease as skipped.
    */
   void write() {
-    reader.batch.flush();
-    keys.byKey().entrySet().stream()
-        .sorted(Comparator.comparingLong(key -> key.getValue().createRevision()))
-        .forEachOrdered(key -> write(key.getKey(), key.getValue()));
+    reader.batch.inOrder(() ->
+        keys.byKey().entrySet().stream()
+            .sorted(Comparator.comparingLong(key -> key.getValue().createRevision()))
+            .forEachOrdered(key -> write(key.getKey(), key.getValue())));
     keys.clear();
   }
 
@@ -57,7 +59,6 @@ final class DeferredKeys {
     long ttlMs = leases.ttlMs(storeKey, version.leaseId());
     if (ttlMs == 0) {
       reader.tally.add(key, RevertEffect.SKIP);
-      return;
     } else if (leases.has(storeKey, place, version.leaseId())) {
       leases.grant(storeKey, place, version.leaseId());
       reader.write(place, key, version, Condition.ALWAYS);
@@ -70,7 +71,5 @@ final class DeferredKeys {
           ttlMs,
           Condition.ALWAYS);
     }
-    // A retry could reorder two batches.
-    reader.batch.flush();
   }
 }

@@ -133,6 +133,7 @@ public final class WriteBatch {
   private boolean isCopy;
 
   private boolean usesBlocks;
+  private boolean isOrdered;
   private int rows;
   private int bytes;
   private int readKeys;
@@ -369,6 +370,17 @@ public final class WriteBatch {
     }
   }
 
+  /**
+   * Applies the puts with a lease that the action adds in their order, after all earlier writes.
+   */
+  public void inOrder(Runnable action) {
+    flush();
+    isOrdered = true;
+    action.run();
+    flush();
+    isOrdered = false;
+  }
+
   /** Blocks until all writes are applied. */
   public void flush() {
     if (rows > 0) {
@@ -394,7 +406,7 @@ public final class WriteBatch {
       window.send(
           tokens.isEmpty() ? next.writes() : next.writes().stream().map(this::withToken).toList(),
           next.bytes());
-      if (throttle.isGivingWay()) {
+      if (isOrdered || throttle.isGivingWay()) {
         window.drain();
       }
       throttle.passReplicated(next.bytes(), cancelled);
