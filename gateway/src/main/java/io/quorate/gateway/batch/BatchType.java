@@ -95,6 +95,11 @@ interface BatchType<O, R> {
     return operation;
   }
 
+  /** The operation before {@link #withOwnId}; null if that has not changed it. */
+  default @Nullable O withoutOwnId(O operation) {
+    return null;
+  }
+
   /** The shard of a batched operation; not for types that are sent unbatched. */
   int shardOf(O operation);
 

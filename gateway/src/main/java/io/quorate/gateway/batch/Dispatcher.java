@@ -18,7 +18,6 @@ import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.WriteContext;
@@ -26,7 +25,6 @@ import io.quorate.proto.time.OnDemandTimer;
 import io.quorate.runtime.fair.WorkEstimates;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -380,12 +378,9 @@ public final class Dispatcher {
    */
   private Operation repeatable(Operation operation) {
     boolean isPut = operation instanceof Operation.Put || operation instanceof Operation.Ingest;
-    if (!isPut || !TenantLoad.isLarge(writes.bytesOf(operation))) {
-      return operation;
-    }
-    UUID id = UUID.randomUUID();
-    RequestId unique = new RequestId(id.getMostSignificantBits(), id.getLeastSignificantBits());
-    return new Operation.Idempotent(unique, 0, operation);
+    return isPut && TenantLoad.isLarge(writes.bytesOf(operation))
+        ? writes.withOwnId(operation)
+        : operation;
   }
 
   private <O, R> Future<R> submit(

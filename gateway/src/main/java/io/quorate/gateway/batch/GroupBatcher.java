@@ -24,6 +24,8 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -390,7 +392,9 @@ final class GroupBatcher<O, R> {
       return;
     }
     // Such a write takes several log entries, or several groups, so no tag could find its outcome.
-    pending.operation = type.withOwnId(pending.operation);
+    if (pending.mayHaveOwnId) {
+      pending.operation = type.withOwnId(pending.operation);
+    }
     long now = timer.nanoTime();
     int leftMs = (int) Math.max(1, (pending.deadlineNanos - now) / 1_000_000);
     Frame<O, R> frame =
@@ -560,6 +564,8 @@ final class GroupBatcher<O, R> {
       } else if (refusal == ErrorCode.OVERLOADED && !traits.writes() && !frame.waits()) {
         // The result did not fit into the reply. The first result of a reply always fits.
         leftOut.add(pending);
+      } else if (refusal == ErrorCode.TOO_MANY_REQUESTS && dropOwnId(pending)) {
+        leftOut.add(pending);
       } else if (refusal != null && refusal.precedesDeduplication() && pending.maybeApplied) {
         // This attempt was not applied, but an earlier one may have been.
         pending.fail(refusal, refusal.title());
@@ -573,6 +579,16 @@ final class GroupBatcher<O, R> {
     } else {
       rerouter.reroute(stale, attempt++);
     }
+  }
+
+  /** A write without an idempotency key must not fail because the group has no memory for ids. */
+  private boolean dropOwnId(PendingOperation<O, R> pending) {
+    O plain = pending.maybeApplied ? null : type.withoutOwnId(pending.operation);
+    if (plain != null) {
+      pending.operation = plain;
+      pending.mayHaveOwnId = false;
+    }
+    return plain != null;
   }
 
   private void failed(Frame<O, R> frame, ErrorCode code, String detail, String hint) {
@@ -668,9 +684,15 @@ final class GroupBatcher<O, R> {
         () -> !frame.operations().stream().allMatch(PendingOperation::done),
         results -> {
           waiting.remove(frame);
-          positions.stream()
-              .filter(i -> i < results.size() && type.refusal(results.get(i)) == null)
-              .forEach(i -> lost.operations().get(i).complete(results.get(i)));
+          // A rejected write keeps its rejection if a write that must follow it was applied.
+          Set<Future<?>> overtaken = Collections.newSetFromMap(new IdentityHashMap<>());
+          for (int i = results.size(); (i = positions.previousSetBit(i - 1)) >= 0; ) {
+            PendingOperation<O, R> pending = lost.operations().get(i);
+            if (type.refusal(results.get(i)) == null || overtaken.contains(pending.future())) {
+              overtaken.add(pending.predecessor);
+              pending.complete(results.get(i));
+            }
+          }
           putBack(frame.operations());
           pumpSoon();
         });

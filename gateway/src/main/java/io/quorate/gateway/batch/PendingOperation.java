@@ -69,6 +69,9 @@ final class PendingOperation<O, R> {
   /** Set for a write that was sent without a reply: it may be applied even if a retry fails. */
   boolean maybeApplied;
 
+  /** False once a group has rejected a request id that the gateway had added. */
+  boolean mayHaveOwnId = true;
+
   /** Whether it is a transaction that needs a two-phase commit, by its last route. */
   boolean spansGroups;
 

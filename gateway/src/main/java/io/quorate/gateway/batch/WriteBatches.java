@@ -3,7 +3,6 @@ package io.quorate.gateway.batch;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.model.catalog.LostShards;
 import io.quorate.model.routing.RoutingTable;
-import io.quorate.model.secret.RandomBytes;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
@@ -17,8 +16,8 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
 import io.quorate.runtime.fair.WorkEstimates;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteBatches implements BatchType<Operation, Outcome> {
   private static final int OVERHEAD_BYTES = 64;
+
+  /** No other request can have an id of the gateway's, so none needs a real fingerprint. */
+  private static final long OWN_FINGERPRINT = 0;
 
   private static final Traits TRAITS =
       new Traits(true, false, false, Limits.MAX_FRAME_OPERATIONS, 1);
@@ -121,8 +123,16 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
     if (repeatable(operation) || (operation instanceof Operation.OfTxn of && of.txn().reads())) {
       return operation;
     }
-    ByteBuffer random = ByteBuffer.wrap(RandomBytes.of(2 * Long.BYTES));
-    return Operation.Idempotent.of(new RequestId(random.getLong(), random.getLong()), operation);
+    UUID id = UUID.randomUUID();
+    RequestId unique = new RequestId(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    return new Operation.Idempotent(unique, OWN_FINGERPRINT, operation);
+  }
+
+  @Override
+  public @Nullable Operation withoutOwnId(Operation operation) {
+    return operation instanceof Operation.Idempotent write && write.fingerprint() == OWN_FINGERPRINT
+        ? write.operation()
+        : null;
   }
 
   @Override

@@ -1045,4 +1045,16 @@ final class DispatcherTest {
                     .isEqualTo(((Operation.Idempotent) waiting).requestId()));
     assertThat(nodes.last().nodeId()).isEqualTo(leader);
   }
+
+  @Test
+  void aWriteLosesTheGatewaysIdIfTheGroupHasNoMemoryForIt() {
+    put("a");
+    loop.run();
+    nodes.last().answer(Reply.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
+    nodes.last().answer(Reply.of(new Outcome.Refused(ErrorCode.TOO_MANY_REQUESTS)));
+    loop.run();
+    nodes.last().answer(Reply.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
+
+    assertThat(nodes.last().writes()).singleElement().isInstanceOf(Operation.Put.class);
+  }
 }

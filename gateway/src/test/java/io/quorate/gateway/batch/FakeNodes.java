@@ -6,6 +6,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.CallFrames;
+import io.quorate.proto.frame.FrameTag;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
@@ -47,9 +48,18 @@ final class FakeNodes implements NodeClient {
       return operations;
     }
 
+    FrameTag tag() {
+      return WriteFrames.readRequest(CallFrames.reader(frame)).tag();
+    }
+
     void answer(Reply<Outcome> reply) {
+      answer(0, reply);
+    }
+
+    /** Replies as the leader of a term does to a tagged frame. */
+    void answer(long term, Reply<Outcome> reply) {
       ByteWriter out = new ByteWriter(64);
-      WriteFrames.writeReply(reply, out);
+      WriteFrames.writeReply(reply, new FrameTag.Seen(term, 9).write(out));
       promise.complete(Buffer.buffer(out.toByteArray()));
     }
 

@@ -80,17 +80,19 @@ final class EntryInFlight implements AppliedProposal {
           new QueuedCommands.EntryTimes(proposedNanos, committedNanos, clock.nanoTime());
       answered.accept(this);
       int from = 0;
+      int operations = 0;
       long bytes = 0;
       long queuedNanos = 0;
       for (QueuedCommands pending : waiting) {
-        int to = from + pending.operations();
+        int to = from + pending.commands();
+        operations += pending.operations();
         pending.worked(work, from);
         pending.applied(results.subList(from, to), times);
         from = to;
         bytes += pending.bytes();
         queuedNanos = Math.max(queuedNanos, pending.queuedNanos(times));
       }
-      observation.applied(groupId, from, bytes, times.after(queuedNanos));
+      observation.applied(groupId, operations, bytes, times.after(queuedNanos));
     }
   }
 

@@ -97,6 +97,11 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public int operations() {
+    return accepted;
+  }
+
+  @Override
+  public int commands() {
     return accepted + marks();
   }
 

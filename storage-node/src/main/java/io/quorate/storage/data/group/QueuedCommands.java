@@ -11,6 +11,11 @@ import java.util.List;
 interface QueuedCommands {
   int operations();
 
+  /** The number of commands in the log, which can include some that are no operations. */
+  default int commands() {
+    return operations();
+  }
+
   long bytes();
 
   /** The estimated {@link Work}, which does not change. */
