@@ -26,6 +26,10 @@ public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter f
     return new WatchedKeys(tenantId, prefix, KeyPrefix.end(prefix), filter);
   }
 
+  public static WatchedKeys ofAll(int tenantId) {
+    return ofPrefix(tenantId, new byte[0], ChangeFilter.ALL);
+  }
+
   /** Returns the groups and shards that may hold these keys. */
   public ShardLayout layout(RoutingTable table) {
     return table.tenant(tenantId).layout(start, end);

@@ -332,26 +332,27 @@ public final class Dispatcher {
   }
 
   /** Retries a request with a newer routing table while its route is stale. */
-  public <T> Future<T> retryStale(long deadlineNanos, Supplier<Future<T>> request) {
-    return retryStale(deadlineNanos, request, 2);
+  public <T> Future<T> retryStale(int tenantId, long deadlineNanos, Supplier<Future<T>> request) {
+    return retryStale(tenantId, deadlineNanos, request, 2);
   }
 
-  private <T> Future<T> retryStale(long deadlineNanos, Supplier<Future<T>> request, int attempt) {
+  private <T> Future<T> retryStale(
+      int tenantId, long deadlineNanos, Supplier<Future<T>> request, int attempt) {
     return Future.succeededFuture()
         .compose(now -> request.get())
         .recover(failure -> {
-          int pauseMs = timer().backoffMs(attempt);
-          boolean isStale =
-              failure instanceof QuorateException error && error.code() == ErrorCode.STALE_EPOCH;
-          if (isStale) {
-            routing().suspectStale();
+          if (!(failure instanceof QuorateException error
+              && error.code() == ErrorCode.STALE_EPOCH)) {
+            return Future.failedFuture(failure);
           }
-          if (!isStale || deadlineNanos - timer().nanoTime() < pauseMs * 1_000_000L) {
+          routing().suspectStale();
+          int pauseMs = retries().delayMs(tenantId, attempt);
+          if (deadlineNanos - timer().nanoTime() < pauseMs * 1_000_000L) {
             return Future.failedFuture(failure);
           }
           return timer()
               .after(pauseMs)
-              .compose(now -> retryStale(deadlineNanos, request, attempt + 1));
+              .compose(now -> retryStale(tenantId, deadlineNanos, request, attempt + 1));
         });
   }
 

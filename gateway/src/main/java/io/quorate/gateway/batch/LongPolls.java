@@ -2,11 +2,11 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.model.routing.GroupRoute;
+import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.grpc.GroupLeader;
-import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.Methods;
@@ -65,18 +65,7 @@ final class LongPolls {
       return running;
     }
     ReadOperation.Changes now =
-        new ReadOperation.Changes(
-            poll.tenantId(),
-            poll.shards(),
-            poll.epoch(),
-            true,
-            0,
-            new byte[0],
-            new byte[0],
-            ChangeFilter.ALL,
-            0,
-            0,
-            List.of());
+        WatchedKeys.ofAll(poll.tenantId()).fromNow(poll.shards(), poll.epoch());
     // Other failures, such as a limit of this tenant, must not hold up the polls of the others.
     Future<?> search =
         findLeader

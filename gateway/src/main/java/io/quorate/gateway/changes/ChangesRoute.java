@@ -63,7 +63,8 @@ public record ChangesRoute(DataPlane plane) {
     long deadlineNanos = plane.deadline();
     plane
         .dispatcher()
-        .retryStale(deadlineNanos, () -> search(exchange, tenantId, query, from, deadlineNanos))
+        .retryStale(
+            tenantId, deadlineNanos, () -> search(exchange, tenantId, query, from, deadlineNanos))
         .compose(result -> plane.toSerializeReserved(tenantId, result.changes().entries(), result))
         .andThen(ended -> buffers.release(SEARCH_BYTES))
         .onComplete(result -> send(exchange, result, from.sinceMs(), fingerprint), exchange::fail);

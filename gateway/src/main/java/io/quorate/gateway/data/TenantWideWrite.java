@@ -78,7 +78,9 @@ public final class TenantWideWrite {
 
   /** Returns the outcomes by group id, without tolerated rejections. Never throws. */
   public Future<SortedMap<String, Outcome>> run() {
-    return dispatcher.retryStale(deadlineNanos, this::attempt).recover(this::failed);
+    return dispatcher
+        .retryStale(requestKey.tenantId(), deadlineNanos, this::attempt)
+        .recover(this::failed);
   }
 
   /** Whether shards have moved during the request. */

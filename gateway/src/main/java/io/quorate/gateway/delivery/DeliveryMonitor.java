@@ -104,6 +104,7 @@ public final class DeliveryMonitor {
     long deadlineNanos = dispatcher.timer().nanoTime() + TIMEOUT_NANOS;
     return dispatcher
         .retryStale(
+            keys.tenantId(),
             deadlineNanos,
             () ->
                 Scanner.begin(dispatcher, keys.tenantId(), folder.range(), false)

@@ -58,7 +58,7 @@ record BlockCheck(CatalogClient client, int tenantId) {
 
   /**
    * Users may choose their display names. A disabled user's name therefore does not count, or it
-   * could prevent another user's block for good.
+   * could prevent another user's block permanently.
    */
   private Future<Result> ofUnknown(String username, Map<String, String> names) {
     String typed = username.substring(username.indexOf(':') + 1);

@@ -141,6 +141,7 @@ record KeyHistory(Dispatcher dispatcher, int tenantId, byte[] key, long deadline
 
   private Future<VersionPage> read(BiFunction<Integer, Long, ReadOperation> operation) {
     return dispatcher.retryStale(
+        tenantId,
         deadlineNanos,
         () -> {
           int shard = dispatcher.routing().table().tenant(tenantId).shardOf(key);

@@ -61,7 +61,8 @@ public record TenantCompaction(
                 && (ended.succeeded()
                     || Problems.codeOf(ended.cause()) == ErrorCode.REVISION_COMPACTED)
             ? dispatcher
-                .retryStale(deadlineNanos, () -> compactFormerOwners(route()))
+                .retryStale(
+                    requestKey.tenantId(), deadlineNanos, () -> compactFormerOwners(route()))
                 .recover(failure -> Future.failedFuture(incomplete(failure)))
                 .compose(all -> atOwner)
             : atOwner);

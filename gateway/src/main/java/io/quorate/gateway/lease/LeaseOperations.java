@@ -152,6 +152,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
     IntFunction<Future<ReadResult>> send =
         shard -> dispatcher.read(tenantId, shard, epoch -> read.at(shard, epoch), deadlineNanos);
     return dispatcher.retryStale(
+        tenantId,
         deadlineNanos,
         () ->
             fanOut(() -> shards.apply(route(tenantId)), send)

@@ -33,6 +33,7 @@ record QueueReader(Dispatcher dispatcher) {
     ScanRange range =
         ScanRange.ofPrefix(name.prefix(), name.kind() == QueueName.Kind.ELECTION, false);
     return dispatcher.retryStale(
+        tenantId,
         deadlineNanos,
         () -> {
           Scanner scanner = Scanner.begin(dispatcher, tenantId, range, false);

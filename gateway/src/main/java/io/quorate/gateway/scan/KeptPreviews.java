@@ -130,7 +130,7 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
     meters.more(scope.getTenantId(), 1);
     long deadlineNanos = dispatcher.timer().nanoTime() + timeoutNanos;
     return dispatcher
-        .retryStale(deadlineNanos, () -> fetch(scope, start, deadlineNanos))
+        .retryStale(scope.getTenantId(), deadlineNanos, () -> fetch(scope, start, deadlineNanos))
         .compose(rows -> {
           byte[] next = null;
           for (Entry row : rows) {

@@ -199,7 +199,9 @@ public final class ScanRoute {
         .compose(now ->
             page.hasDetails()
                 // A move between the rows and their details makes both be read again.
-                ? plane.dispatcher().retryStale(page.deadlineNanos(), () -> read(page, reserved))
+                ? plane
+                    .dispatcher()
+                    .retryStale(page.tenantId(), page.deadlineNanos(), () -> read(page, reserved))
                 : read(page, reserved))
         .onComplete(sent -> buffers.release(reserved))
         .onFailure(page.exchange()::fail);

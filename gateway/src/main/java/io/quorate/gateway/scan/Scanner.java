@@ -277,6 +277,7 @@ public final class Scanner {
 
   private Future<Chunk> start(Budget budget, long deadlineNanos) {
     return dispatcher.retryStale(
+        tenantId,
         deadlineNanos,
         () -> {
           if (hasBegun) {

@@ -9,7 +9,6 @@ import io.quorate.model.watch.Positions;
 import io.quorate.model.watch.WatchCursor;
 import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.key.KeyPrefix;
-import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadResult;
 import io.vertx.core.AsyncResult;
@@ -137,7 +136,7 @@ final class HistoryReads {
 
   /** Reads a group's current revision. Only a read that has not been sent yet can be shared. */
   Future<ReadResult> now(int tenantId, GroupShards route, long epoch) {
-    WatchedKeys keys = WatchedKeys.ofPrefix(tenantId, new byte[0], ChangeFilter.ALL);
+    WatchedKeys keys = WatchedKeys.ofAll(tenantId);
     long deadlineNanos = deadline();
     Source source = new Source(keys, route.groupId(), IntBuffer.wrap(route.shards()), epoch);
     Future<ReadResult> queued = unsent.get(source);

@@ -93,7 +93,7 @@ final class Subscription {
   /**
    * Passes on this subscription's part of a page.
    *
-   * @param matched the page's changes in its range
+   * @param matched the page's changes in its range that its filter wants
    * @return false if other keys have used up the limit on previous values
    */
   boolean accept(ReadResult.Changed page, List<Change> matched) {
@@ -101,7 +101,7 @@ final class Subscription {
     ChangeFilter filter = keys.filter();
     List<Change> changes =
         matched.stream()
-            .filter(change -> change.revision() > after && filter.wants(change))
+            .filter(change -> change.revision() > after)
             .map(change -> filter.previousValues() ? change : change.withoutPreviousValue())
             .toList();
     if (filter.previousValues()

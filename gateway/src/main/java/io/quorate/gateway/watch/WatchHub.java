@@ -15,7 +15,6 @@ import io.quorate.model.watch.WatchStart;
 import io.quorate.model.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.ChangeFilter;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
 import java.util.ArrayList;
@@ -150,7 +149,7 @@ public final class WatchHub {
   /** What the feed of a tenant with one shard knows; null without a feed that reaches its group. */
   public @Nullable FeedProgress progress(int tenantId) {
     TenantRoute tenant = dispatcher.routing().table().find(tenantId);
-    WatchedKeys all = WatchedKeys.ofPrefix(tenantId, new byte[0], ChangeFilter.ALL);
+    WatchedKeys all = WatchedKeys.ofAll(tenantId);
     return tenant == null ? null : feeds.progress(all, tenant.layout(all.start(), all.end()));
   }
 

@@ -24,6 +24,7 @@ record WatchOpening(WatchedKeys keys, Dispatcher dispatcher, HistoryReads histor
 
   Future<Opened> open(WatchStart start) {
     return dispatcher.retryStale(
+        keys.tenantId(),
         history.deadline(),
         () -> {
           RoutingTable table = dispatcher.routing().table();

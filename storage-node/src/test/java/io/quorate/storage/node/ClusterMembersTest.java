@@ -257,7 +257,7 @@ class ClusterMembersTest {
     assertThat(cluster.leaderOf("meta")).isIn(other, "n5");
   }
 
-  /** Two of four nodes are lost for good, and with them the quorum of g1 and of the catalog. */
+  /** Two of four nodes are lost permanently, and with them the quorum of g1 and of the catalog. */
   @Test
   void whatTheSurvivorHasIsRecovered() throws Exception {
     operator.put("before");

@@ -218,7 +218,7 @@ final class TakeoverTest {
     return firstAnswerToAWrite("again");
   }
 
-  /** Retries until a leader accepts the write, or rejects it for good. */
+  /** Retries until a leader accepts the write, or rejects it permanently. */
   private String firstAnswerToAWrite(String value) {
     PutRequest put =
         PutRequest.newBuilder()

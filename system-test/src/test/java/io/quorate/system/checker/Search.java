@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * that small, none of which loses a linearization:
  *
  * <ul>
- *   <li>An operation that fits and changes nothing is linearized at once and for good, since
+ *   <li>An operation that fits and changes nothing is linearized at once and permanently, since
  *       whatever follows without it also follows after it.
  *   <li>Unanswered writes are tried after all answered operations.
  *   <li>After an unanswered write only what needs it is tried: what comes to the same state without

@@ -236,29 +236,25 @@ public final class Housekeeping implements AutoCloseable {
    * left the history. So its tenant gets a new revision then.
    */
   private List<Command> advances(StateView view, long compactRevision) {
+    CatalogView catalog = host.catalog().get().orElse(null);
     List<Command> commands = new ArrayList<>();
-    host.catalog()
-        .get()
-        .filter(FormatLevel.SAFE_DEFAULTS::isActiveIn)
-        .ifPresent(catalog ->
-            group
-                .machine()
-                .largeLastChanges()
-                .forEach((tenantId, lastChange) -> {
-                  Operation advance =
-                      new Operation.Revise(
-                          tenantId,
-                          0,
-                          catalog.getEpoch(),
-                          Operation.Revise.Action.ADVANCE,
-                          lastChange);
-                  if (view.ownership().accepts(advance)
-                      && !view.ownership().pause(tenantId).isActive()
-                      && (lastChange <= Math.max(compactRevision, view.compactRevision(tenantId))
-                          || lastChange <= oldestReadable(view, tenantId, lastChange - 1))) {
-                    commands.add(new Command.Data(advance));
-                  }
-                }));
+    if (catalog == null || !FormatLevel.SAFE_DEFAULTS.isActiveIn(catalog)) {
+      return commands;
+    }
+    group
+        .machine()
+        .largeLastChanges()
+        .forEach((tenantId, lastChange) -> {
+          Operation advance =
+              new Operation.Revise(
+                  tenantId, 0, catalog.getEpoch(), Operation.Revise.Action.ADVANCE, lastChange);
+          if (view.ownership().accepts(advance)
+              && !view.ownership().pause(tenantId).isActive()
+              && (lastChange <= Math.max(compactRevision, view.compactRevision(tenantId))
+                  || lastChange <= oldestReadable(view, tenantId, lastChange - 1))) {
+            commands.add(new Command.Data(advance));
+          }
+        });
     return commands;
   }
 

@@ -216,7 +216,7 @@ final class SingleSignOnIT {
     screen.open("/ui/keys").waitForText("by hedy (corp:u-17)");
     assertThat(send("DELETE", "/v1/kv/signed", null)).doesNotContain("code");
 
-    // A display name can't prevent a block for good.
+    // A display name can't prevent a block permanently.
     staff("user disable corp:u-17 --tenant search");
     staff("user disable corp:hedy --tenant search");
     staff("user enable corp:u-17 --tenant search");

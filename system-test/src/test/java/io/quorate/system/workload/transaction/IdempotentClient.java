@@ -67,7 +67,7 @@ public final class IdempotentClient implements AutoCloseable {
    * Sends a request; fails when nobody answers it for a minute.
    *
    * @param sendsAgain receives the reason before each retry
-   * @return what it was answered for good: that it was done, or that what it is about is not there
+   * @return its final response: that it was done, or that what it is about is not there
    */
   public Response send(
       String method,
@@ -112,7 +112,7 @@ public final class IdempotentClient implements AutoCloseable {
       return switch (answer.status()) {
         case 200, 201, 204, 404 -> new Attempt(answer, "");
         case 401, 429, 500, 503, 504 -> new Attempt(null, "answered " + answer.status());
-        default -> throw new IllegalStateException("answered for good: " + answer);
+        default -> throw new IllegalStateException("final response: " + answer);
       };
     } catch (NotSentException e) {
       return new Attempt(null, "not connected");

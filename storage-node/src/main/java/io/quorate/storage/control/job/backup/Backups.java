@@ -285,7 +285,7 @@ final class Backups {
 
   /**
    * Fails unless the cluster has only its bootstrap tenants and no running jobs, and has never
-   * purged a tenant: groups reject that id for good, and restored tenants keep their ids.
+   * purged a tenant: groups reject that id permanently, and restored tenants keep their ids.
    */
   private static void requireNew(CatalogTransaction catalog) {
     int tenants = catalog.names(CatalogKeys.TENANTS, 3).size();
