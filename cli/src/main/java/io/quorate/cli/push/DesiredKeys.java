@@ -64,19 +64,21 @@ final class DesiredKeys {
   }
 
   /**
-   * Notes that a file has a list with that folder. A list is one value, so no other element stays.
+   * Notes that a file has a list or a single value there, which replaces any earlier one as a
+   * whole.
    */
   void addList(String folder) {
     lists.add(folder);
   }
 
-  /** Whether a stored key is, or belongs to, an element of one of the files' lists. */
+  /** Whether a stored key is such an earlier value, or belongs to one of its elements. */
   boolean isInList(KeyValue stored) {
     String name = stored.keyText().substring(prefix.length());
-    return INDEX
-        .matcher(name)
-        .results()
-        .anyMatch(index -> lists.contains(name.substring(0, index.start())));
+    return lists.contains(name + "/")
+        || INDEX
+            .matcher(name)
+            .results()
+            .anyMatch(index -> lists.contains(name.substring(0, index.start())));
   }
 
   static CliException oversized(String place) {

@@ -290,7 +290,8 @@ final class PushSource {
             throw node.line().error("an escape gives half of a Unicode surrogate pair");
           }
           String path = folder + Normalizer.normalize(name, Normalizer.Form.NFC);
-          if (node.json().isArray()) {
+          // A single value may replace a list.
+          if (!node.json().isObject()) {
             keys.addList(path + "/");
           }
           if (node.children().isEmpty()) {

@@ -66,19 +66,25 @@ class PushCommandTest {
 
   @Test
   void aListIsReplacedAsAWhole() throws IOException {
-    Stream.of("l/admins/0", "l/admins/1", "l/admins/2/name", "l/admins/note", "l/other/1")
+    Stream.of(
+            "l/admins",
+            "l/admins/0",
+            "l/admins/1",
+            "l/guests/0",
+            "l/admins/2/name",
+            "l/admins/note",
+            "l/other/1")
         .forEach(key -> gateway.store().put(key, "old"));
-    Path file = Files.writeString(home.resolve("app.yaml"), "admins: [bob]\n");
+    Path file = Files.writeString(home.resolve("app.yaml"), "admins: [bob]\nguests: none\n");
 
     Cli.Result pushed =
         Cli.signedIn(home, gateway)
-            .run("kv", "push", file.toString(), "--prefix=l/", "--yes", "--max-deletes=2");
-
+            .run("kv", "push", file.toString(), "--prefix=l/", "--yes", "--max-deletes=4");
     assertThat(pushed.code()).as(pushed.err()).isZero();
     assertThat(gateway.store().all())
         .map(row -> new String(row.key(), UTF_8))
         .filteredOn(key -> key.startsWith("l/"))
-        .containsExactly("l/admins/0", "l/admins/note", "l/other/1");
+        .containsExactly("l/admins/0", "l/admins/note", "l/guests", "l/other/1");
   }
 
   @Test
