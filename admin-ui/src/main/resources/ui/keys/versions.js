@@ -229,8 +229,11 @@ class Versions extends Page {
     const value = JSON.stringify(current.value);
     for (const { record, gap_after: hasGap } of this.versions?.slice(this.opened + 1) ?? []) {
       if (hasGap) break;
-      if (!record || record.expires_in_ms === 0) continue;
-      if (JSON.stringify(record.value) !== value || (lasts(record) && !lasts(current))) return record;
+      if (!record) continue;
+      if (JSON.stringify(record.value) !== value || (lasts(record) && !lasts(current))) {
+        // It may have ended only because it is kept without its TTL, so an older value is no substitute.
+        return record.expires_in_ms === 0 ? undefined : record;
+      }
     }
     return undefined;
   }

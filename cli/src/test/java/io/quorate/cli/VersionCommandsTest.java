@@ -160,6 +160,17 @@ class VersionCommandsTest {
   }
 
   @Test
+  void aRollbackDoesNotPassAValueThatIsKeptWithoutItsTtl() {
+    history(
+        put(write("bad"), "bad", false),
+        put(8, "rotated", true).replace("'value'", "'expires_in_ms':0,'value'"),
+        put(7, "retired", true));
+
+    assertThat(kv("rollback k").code()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(gateway.store().text("k")).isEqualTo("bad");
+  }
+
+  @Test
   void aDeletedKeyIsPutBackUnlessItExistsAgain() {
     history(DELETION, put(8, "last", true), put(8, "restored", true));
 

@@ -81,7 +81,7 @@ final class RollbackCommand extends KeyCommand {
     if (row.hasEnded()) {
       throw CliException.conflict(
           label
-              + " has expired, or is kept without its TTL; to make its value permanent, use `quorate kv put`");
+              + " has expired, or is kept without its TTL; to make its value permanent, use `quorate kv put`, or choose an earlier row with --to");
     }
     if (dryRun.isRequested()) {
       throw new DryRun.End("This would put back " + label + ".");
@@ -106,7 +106,7 @@ final class RollbackCommand extends KeyCommand {
     KeyValue earlier = row.entry().record();
     KeyValue current = newest.isCurrent() ? newest.entry().record() : null;
     return earlier != null
-        && !row.hasEnded()
+        && row.number() > 1
         && (current == null
             || !Arrays.equals(earlier.requireValue(), current.requireValue())
             || (lasts(earlier) && !lasts(current)));
