@@ -18,7 +18,7 @@ import { planWrites, readFile, readFolder, writeRecords } from './records.js';
  * @typedef {{folder: Uint8Array, keys: number, position: string}} Deletion
  * @typedef {import('./records.js').Records} Records
  * @typedef {import('./records.js').PlannedWrite} PlannedWrite
- * @typedef {{writes: PlannedWrite[], leased: number, same: number, flagged?: number}} WritePlan
+ * @typedef {{writes: PlannedWrite[], leased: number, same: number, expired?: number, flagged?: number}} WritePlan
  */
 
 const COUNT_MS = 5_000;
@@ -228,7 +228,7 @@ class WriteDialog extends FolderDialog {
       this.attempt(async () => {
         const source = await read(form);
         const planned = await planWrites(this.exchange, source.records);
-        this.plan = { ...planned, leased: source.leased, flagged: source.flagged };
+        this.plan = { ...planned, leased: source.leased, expired: source.expired, flagged: source.flagged };
       });
     return this.frame(
       title,
@@ -274,13 +274,13 @@ class WriteDialog extends FolderDialog {
   }
 
   /** @param {WritePlan} plan */
-  effects({ writes, leased, same }) {
+  effects({ writes, leased, same, expired = 0 }) {
     const line = (/** @type {string} */ words, /** @type {PlannedWrite[]} */ some) =>
       some.length > 0
         ? html`<li>${words} (${count(some.length)}): ${firstNames(some.map(({ record }) => bytesOf(record.key)))}</li>`
         : nothing;
     return html`<div class="plan">
-      ${plural(writes.length + leased + same, 'key')} compared.
+      ${plural(writes.length + leased + same + expired, 'key')} compared.
       <ul>
         ${line(
           'New',
@@ -295,6 +295,7 @@ class WriteDialog extends FolderDialog {
           writes.filter(({ lease, expiresAt }) => this.overwrites && (lease || expiresAt)),
         )}
         ${same > 0 ? html`<li>Already the same: ${count(same)}</li>` : nothing} ${skipped(leased)}
+        ${expired > 0 ? html`<li>Skipped, because they have expired: ${count(expired)}</li>` : nothing}
       </ul>
     </div>`;
   }

@@ -9,9 +9,9 @@ import { expiryOf } from './times.js';
 
 /**
  * @typedef {import('../api/api.js').Exchange} Exchange
- * @typedef {{key: Api['Key'], value: Api['Key'], expires_in_ms?: number}} KeyRecord
- * @typedef {{records: KeyRecord[], leased: number, flagged?: number}} Records keys with a lease are only counted, and
- *   so are the flags of Consul
+ * @typedef {{key: Api['Key'], value: Api['Key'], expires_in_ms?: number, expires_at?: string}} KeyRecord
+ * @typedef {{records: KeyRecord[], leased: number, expired?: number, flagged?: number}} Records keys with a lease or a
+ *   past deadline are only counted, and so are the flags of Consul
  * @typedef {{record: KeyRecord, revision: number, lease?: string, expiresAt?: number}} PlannedWrite with the revision
  *   that it replaces, or 0 for a new key, and with the lease and the expiry that the key keeps
  */
@@ -20,6 +20,7 @@ const MEMBERS = [
   'key',
   'value',
   'expires_in_ms',
+  'expires_at',
   'lease',
   'mod_revision',
   'create_revision',
@@ -46,7 +47,8 @@ export async function readFolder(exchange, folder) {
   let size = 0;
   for await (const page of scanPages(exchange, `prefix=${escaped(folder)}&limit=1000`)) {
     for (const { key, value, expires_in_ms: ms, lease } of page.items) {
-      const record = { key, value, expires_in_ms: ms === 0 ? 1 : ms };
+      const deadline = ms === undefined ? undefined : new Date(Date.now() + ms).toISOString();
+      const record = { key, value, expires_in_ms: ms === 0 ? 1 : ms, expires_at: deadline };
       if (lease) read.leased++;
       else read.records.push(record);
       size += bytesOf(JSON.stringify(record)).length + 1;
@@ -67,6 +69,7 @@ export async function readFile(file, folder) {
   /** @type {Map<string, KeyRecord>} */
   const byKey = new Map();
   let leased = 0;
+  let expired = 0;
   for (const { where, row } of rows) {
     if (!row?.key || !isBytes(row.key) || !isBytes(row.value)) {
       throw invalid(
@@ -89,11 +92,14 @@ export async function readFile(file, folder) {
         `${where} has the key ${label(bytesOf(key))}, which is outside this folder, unlike other keys of the file. Begin all keys or none with ${label(folder)}, or import in a folder above.`,
       );
     }
+    const leftMs = row.expires_at ? Math.min(Date.parse(row.expires_at) - Date.now(), ms ?? Infinity) : ms;
+    if (Number.isNaN(leftMs)) throw invalid(`${where} must have a time such as 2026-12-31T14:05:00Z as expires_at.`);
     if (row.lease) leased++;
-    else byKey.set(escaped(bytesOf(key)), { key, value, expires_in_ms: ms });
+    else if (row.expires_at && leftMs <= 0) expired++;
+    else byKey.set(escaped(bytesOf(key)), { key, value, expires_in_ms: leftMs });
     requireSmall(byKey.size, 0);
   }
-  return { records: [...byKey.values()], leased, flagged: rows.filter(({ hasFlags }) => hasFlags).length };
+  return { records: [...byKey.values()], leased, expired, flagged: rows.filter(({ hasFlags }) => hasFlags).length };
 }
 
 /**

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
       "{\"base64\":\"…\"}. All keys are from one instant. The same data always gives",
       "identical output.",
       "",
-      "A key with a TTL also has \"expires_in_ms\", its remaining TTL at the time of the export.",
+      "A key with a TTL also has \"expires_in_ms\", its remaining TTL, and \"expires_at\".",
       "A key with a lease has its id as \"lease\". Locks and elections are skipped.",
       "",
       "With -o the records go to FILE.partial, which is renamed to FILE when it is complete.",

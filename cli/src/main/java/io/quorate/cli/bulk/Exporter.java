@@ -13,6 +13,7 @@ import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.queue.QueueName;
+import io.quorate.proto.time.Timestamps;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -35,6 +36,8 @@ final class Exporter {
 
   private static final byte[] EXPIRES_IN =
       ",\"expires_in_ms\":".getBytes(StandardCharsets.US_ASCII);
+
+  private static final byte[] EXPIRES_AT = ",\"expires_at\":\"".getBytes(StandardCharsets.US_ASCII);
 
   private final Kv kv;
   private final ScanRequest request;
@@ -155,6 +158,7 @@ final class Exporter {
   /** Writes a page; returns the token of the next. */
   private @Nullable String page(@Nullable String token, OutputStream out) throws IOException {
     Page page = kv.page(request, PAGE_ROWS, token);
+    long nowMs = System.currentTimeMillis();
     lines.clear();
     for (KeyValue item : page.items()) {
       if (item.end().leaseId() != 0 && QueueName.isPlace(item.key())) {
@@ -169,6 +173,9 @@ final class Exporter {
       if (item.end().hasTtl()) {
         lines.write(EXPIRES_IN);
         lines.write(Long.toString(item.end().expiresInMs()).getBytes(StandardCharsets.US_ASCII));
+        lines.write(EXPIRES_AT);
+        lines.write(Timestamps.ascii(nowMs + item.end().expiresInMs()));
+        lines.write('"');
       }
       if (item.end().leaseId() != 0) {
         lines.write(

@@ -49,7 +49,8 @@ import picocli.CommandLine.Parameters;
       "A record replaces the whole key, as a put does: \"expires_in_ms\" is its time to live, and",
       "without that it is permanent. Keys attached to a lease, such as locks and elections, are",
       "skipped, unless --keep-leases takes them from a snapshot of etcd. The exit code is 6 if a",
-      "skipped key is no lock or election.",
+      "skipped key is no lock or election. A key ends by its \"expires_at\" at the latest, and is",
+      "skipped after that time.",
       "",
       "FILE can also be the output of `etcdctl snapshot save`, `etcdctl get --prefix \"\" -w json`",
       "or `consul kv export`. Such a file is checked as a whole before a key is written. Any",
@@ -288,6 +289,10 @@ public final class ImportCommand extends ResultCommand {
       var _ = kv.compact(0);
     }
     resumption.complete();
+    if (importer.expired() > 0) {
+      shell.say(
+          "skipped " + Units.count(importer.expired(), "key") + " whose expires_at has passed");
+    }
     boolean lacksLeases = importer.firstLeasedLine() > 0;
     if (lacksLeases) {
       shell.say(

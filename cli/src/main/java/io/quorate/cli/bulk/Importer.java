@@ -37,6 +37,7 @@ final class Importer {
   private long firstLeasedLine;
 
   private long skipped;
+  private long expired;
 
   /**
    * Prepares an import.
@@ -87,6 +88,11 @@ final class Importer {
     return writer.imported();
   }
 
+  /** The number of records that were skipped because their deadline has passed. */
+  long expired() {
+    return expired;
+  }
+
   long firstLeasedLine() {
     return firstLeasedLine;
   }
@@ -108,7 +114,10 @@ final class Importer {
       writer.reject(reader.line(), String.valueOf(e.getMessage()));
       return;
     }
-    if (record.isLeased()) {
+    if (record.expiresInMs() == RecordParser.ParsedRecord.EXPIRED) {
+      expired++;
+      return;
+    } else if (record.isLeased()) {
       skipped++;
       if (!QueueName.isPlace(record.key())) {
         unwritten++;

@@ -18,6 +18,11 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +45,12 @@ final class RecordParser {
   /**
    * A key with its value and expiry.
    *
-   * @param expiresInMs the remaining TTL; -1 for none
+   * @param expiresInMs the remaining TTL; -1 for none, and {@link #EXPIRED} after its deadline
    * @param isLeased whether the key is attached to a lease, which an import can't restore
    */
   record ParsedRecord(byte[] key, byte[] value, long expiresInMs, boolean isLeased) {
+    static final long EXPIRED = -2;
+
     /** The TTL; 0 for none. It is rounded up to the minimum, so that a key never expires early. */
     long ttlMs() {
       return expiresInMs < 0 ? 0 : Math.max(Limits.MIN_TTL_MS, expiresInMs);
@@ -84,6 +91,7 @@ final class RecordParser {
     byte @Nullable [] key = null;
     byte @Nullable [] value = null;
     long expiresInMs = -1;
+    Instant deadline = null;
     boolean hasLease = false;
     boolean isObject = false;
     try (JsonParser parser = json.createParser(buffer, offset, length)) {
@@ -97,6 +105,7 @@ final class RecordParser {
           case "key" -> key = once(name, key, parser);
           case "value" -> value = once(name, value, parser);
           case "expires_in_ms" -> expiresInMs = remainingMs(parser);
+          case "expires_at" -> deadline = deadline(parser);
           case "lease" -> {
             hasLease = parser.currentToken() != JsonToken.VALUE_NULL;
             parser.skipChildren();
@@ -120,7 +129,25 @@ final class RecordParser {
       throw new MalformedJsonException(
           TextFile.isUtf8(buffer, offset, length) ? reason : TextFile.NOT_UTF_8);
     }
+    if (deadline != null) {
+      long leftMs = TimeUnit.MILLISECONDS.convert(Duration.between(Instant.now(), deadline));
+      expiresInMs =
+          leftMs <= 0
+              ? ParsedRecord.EXPIRED
+              : Math.min(leftMs, expiresInMs < 0 ? Limits.MAX_TTL_MS : expiresInMs);
+    }
     return checked(key, value, expiresInMs, hasLease);
+  }
+
+  private static @Nullable Instant deadline(JsonParser parser) throws IOException {
+    try {
+      return parser.currentToken() == JsonToken.VALUE_NULL
+          ? null
+          : OffsetDateTime.parse(parser.getText()).toInstant();
+    } catch (DateTimeParseException e) {
+      throw new MalformedJsonException(
+          "\"expires_at\" must be a time such as 2026-12-31T14:05:00Z");
+    }
   }
 
   private static String column(IOException failure) {

@@ -41,7 +41,7 @@ final class SkippedKeys {
     try {
       RecordParser.ParsedRecord record =
           parser.parse(reader.buffer(), reader.offset(), reader.length());
-      if (!record.isLeased() && record.ttlMs() == 0) {
+      if (!record.isLeased() && record.expiresInMs() == -1) {
         keys.add(record.key());
       }
     } catch (MalformedJsonException e) {

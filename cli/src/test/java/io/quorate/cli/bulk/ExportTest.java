@@ -198,13 +198,15 @@ class ExportTest {
     assertThat(exported.err())
         .isEqualTo(
             "exported 3 records into " + out + ", skipped 1 key of leases, locks and elections\n");
-    assertThat(out)
-        .hasContent(
+    assertThat(Files.readString(out).replaceAll("20[-0-9T:.]+Z", "TIME"))
+        .isEqualTo(
             """
-            {"key":"hour","value":"v","expires_in_ms":3600000}
-            {"key":"short","value":"v","expires_in_ms":40}
-            {"key":"workers/7","value":"v","expires_in_ms":3600000,"lease":"7312"}
+            {"key":"hour","value":"v","expires_in_ms":3600000,"expires_at":"TIME"}
+            {"key":"short","value":"v","expires_in_ms":40,"expires_at":"TIME"}
+            {"key":"workers/7","value":"v","expires_in_ms":3600000,"expires_at":"TIME","lease":"7312"}
             """);
+    // ImportTest has the deadlines, which would make this test depend on its own speed.
+    Files.writeString(out, Files.readString(out).replaceAll(",\"expires_at\":\"[^\"]+\"", ""));
     Path scanned = home.resolve("scanned");
     Files.writeString(scanned, cli.run("kv", "scan", "-o", "jsonl").out());
     for (Path file : List.of(out, scanned)) {

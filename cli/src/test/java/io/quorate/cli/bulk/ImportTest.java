@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -201,6 +202,21 @@ class ImportTest {
             """);
     assertThat(result.code()).isEqualTo(6);
     assertThat(result.err()).contains("record 2");
+  }
+
+  @Test
+  void aKeyKeepsItsDeadline() throws IOException {
+    String record =
+        "{\"key\":\"%s\",\"value\":\"1\",\"expires_in_ms\":86400000,\"expires_at\":\"%s\"}\n";
+    Cli.Result result =
+        importText(
+            record.formatted("past", Instant.now().minusSeconds(1))
+                + record.formatted("soon", Instant.now().plusSeconds(3_600)));
+
+    assertThat(result.err()).contains("skipped 1 key whose expires_at has passed");
+    assertThat(gateway.store().all())
+        .singleElement()
+        .satisfies(row -> assertThat(row.end().expiresInMs()).isBetween(1L, 3_600_000L));
   }
 
   /** Exports once held the places of locks and elections, but not their leases. */

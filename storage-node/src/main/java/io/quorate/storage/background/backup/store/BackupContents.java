@@ -6,6 +6,7 @@ import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.queue.QueueName;
+import io.quorate.proto.time.Timestamps;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -89,6 +90,9 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
             record.put("value", entry.value());
             if (entry.end().hasTtl()) {
               record.put("expires_in_ms", entry.end().expiresInMs());
+              record.put(
+                  "expires_at",
+                  Timestamps.of(System.currentTimeMillis() + entry.end().expiresInMs()));
             }
             if (entry.end().leaseId() != 0) {
               record.put("lease", Long.toString(entry.end().leaseId()));
