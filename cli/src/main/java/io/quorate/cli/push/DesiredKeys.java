@@ -63,10 +63,7 @@ final class DesiredKeys {
     }
   }
 
-  /**
-   * Notes that a file has a list or a single value there, which replaces any earlier one as a
-   * whole.
-   */
+  /** Notes that a file has a list or null there, which replaces any earlier value as a whole. */
   void addList(String folder) {
     lists.add(folder);
   }

@@ -211,8 +211,7 @@ public final class PushCommand extends ResultCommand {
         "--prefix %s would also cover keys such as %s2/a; end it with a slash: %s/"
             .formatted(prefix, prefix, prefix));
     UsageChecks.check("--max-deletes", maxDeletes, 0, Integer.MAX_VALUE);
-    shell.warnIfIgnored(
-        maxDeletes != null && !prunes, "--max-deletes", "only --prune deletes keys");
+
     DesiredKeys desired = source.read(prefix, shell);
     if (desired.values().isEmpty() && !prunes) {
       throw CliException.error(source.input + " has nothing to push; check its name");

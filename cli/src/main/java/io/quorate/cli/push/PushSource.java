@@ -290,8 +290,7 @@ final class PushSource {
             throw node.line().error("an escape gives half of a Unicode surrogate pair");
           }
           String path = folder + Normalizer.normalize(name, Normalizer.Form.NFC);
-          // A single value may replace a list.
-          if (!node.json().isObject()) {
+          if (node.json().isArray() || node.json().isNull()) {
             keys.addList(path + "/");
           }
           if (node.children().isEmpty()) {

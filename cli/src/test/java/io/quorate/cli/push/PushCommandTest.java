@@ -71,11 +71,13 @@ class PushCommandTest {
             "l/admins/0",
             "l/admins/1",
             "l/guests/0",
+            "l/shards/0",
             "l/admins/2/name",
             "l/admins/note",
             "l/other/1")
         .forEach(key -> gateway.store().put(key, "old"));
-    Path file = Files.writeString(home.resolve("app.yaml"), "admins: [bob]\nguests: none\n");
+    Path file =
+        Files.writeString(home.resolve("app.yaml"), "admins: [bob]\nguests: null\nshards: 4\n");
 
     Cli.Result pushed =
         Cli.signedIn(home, gateway)
@@ -84,7 +86,8 @@ class PushCommandTest {
     assertThat(gateway.store().all())
         .map(row -> new String(row.key(), UTF_8))
         .filteredOn(key -> key.startsWith("l/"))
-        .containsExactly("l/admins/0", "l/admins/note", "l/guests", "l/other/1");
+        .containsExactly(
+            "l/admins/0", "l/admins/note", "l/guests", "l/other/1", "l/shards", "l/shards/0");
   }
 
   @Test
