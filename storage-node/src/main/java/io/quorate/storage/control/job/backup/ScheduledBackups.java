@@ -38,6 +38,8 @@ import java.util.stream.Stream;
 
 /** Starts the backups of schedules and their tests, and records their outcomes. */
 public final class ScheduledBackups {
+  private static final long RETRY_MS = 15 * 60_000;
+
   private ScheduledBackups() {}
 
   /** The next change of the schedules. One whose backup can't begin backs off alone. */
@@ -86,7 +88,8 @@ public final class ScheduledBackups {
       return Optional.empty();
     }
     return ScheduledSubject.active(view)
-        .filter(due -> isDue(due.schedule(), gapAtMs, context.nowMs()))
+        .filter(due ->
+            isDue(due.schedule(), gapAtMs, context.nowMs()) || needsRetry(due, context.nowMs()))
         .filter(mayBegin)
         .filter(due -> !isDamaged(due, tenants))
         .filter(due ->
@@ -143,6 +146,16 @@ public final class ScheduledBackups {
     // triggers only one backup.
     return schedule.getNextAtMs() <= nowMs
         || (schedule.getLastAtMs() < gapAtMs && gapAtMs <= nowMs);
+  }
+
+  /** Otherwise nothing could be restored from a gap or a failed first backup until the next run. */
+  private static boolean needsRetry(ScheduledSubject subject, long nowMs) {
+    BackupSchedule schedule = subject.schedule();
+    // A backup whose test has failed is complete, and more of them could fill the store.
+    return schedule.getFailed()
+        && subject.group().isEmpty()
+        && subject.tenant().getLastBackupAtMs() < schedule.getLastAtMs()
+        && nowMs - schedule.getLastAtMs() >= RETRY_MS;
   }
 
   /** Records the outcome of a scheduled backup, for alerts. */
