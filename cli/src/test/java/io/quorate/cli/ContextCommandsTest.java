@@ -68,6 +68,31 @@ class ContextCommandsTest {
   }
 
   @Test
+  void anOperatorsKeyNeedsItsTenantToBeNamed() {
+    login("default");
+    login("system");
+    for (String command :
+        List.of(
+            "api-key create app --user admin", "user create app --role backup --service-account")) {
+      assertThat(cli.run(command.split(" ")).err())
+          .contains("name the one that you mean with --tenant");
+    }
+  }
+
+  @Test
+  void aTokenWithoutAUrlGoesToNoneOfSeveralGateways() throws IOException {
+    login("default");
+    try (FakeGateway other = new FakeGateway()) {
+      byte[] typed = FakeGateway.PASSWORD.getBytes(StandardCharsets.UTF_8);
+      assertThat(cli.runWith(typed, "login", other.url(), "--password-stdin").code()).isZero();
+
+      assertThat(cli.with("QUORATE_TOKEN", "token-default").run("kv", "put", "k", "v").err())
+          .contains("needs QUORATE_URL");
+      assertThat(other.store().size()).isZero();
+    }
+  }
+
+  @Test
   void thePasswordCanComeFromStandardInputButNotFromThePrompt() {
     byte[] typed = FakeGateway.PASSWORD.getBytes(StandardCharsets.UTF_8);
     assertThat(cli.runWith(typed, "login", gateway.url(), "--password-stdin").code()).isZero();

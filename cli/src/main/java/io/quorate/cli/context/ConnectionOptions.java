@@ -85,6 +85,9 @@ public final class ConnectionOptions {
 
   private boolean usesTokenFileVariable;
 
+  /** Whether the command runs in the tenant system unasked, while commands for keys use another. */
+  private boolean isSystemByAccident;
+
   /** The context of the tenant system that a command for keys had to use, if it did. */
   private @Nullable Context withoutKeys;
 
@@ -102,6 +105,15 @@ public final class ConnectionOptions {
             "quorate login %s%s --tenant default"
                 .formatted(
                     staff.url(), staff.ca() == null ? "" : " --ca " + Shell.quoted(staff.ca())));
+  }
+
+  /**
+   * Fails before a user who believes to be in an application's tenant gets an operator's rights.
+   */
+  void requireChosenTenant() {
+    UsageChecks.check(
+        !isSystemByAccident,
+        "you are signed in to system and to another tenant; name the one that you mean with --tenant");
   }
 
   public Optional<String> identity() {
@@ -151,6 +163,12 @@ public final class ConnectionOptions {
         ofVariables.isEmpty() || GatewayUrl.isSame(server, ofVariables.get()),
         "%s is for the gateway in QUORATE_URL, not for %s; change that variable instead of giving --url"
             .formatted(source, server));
+    UsageChecks.check(
+        address.isPresent()
+            || new ContextFile(shell.configDirectory())
+                .read().all().stream().allMatch(other -> GatewayUrl.isSame(other.url(), server)),
+        "%s needs QUORATE_URL or --url, because your contexts are of several gateways"
+            .formatted(source));
     String trusted = trusted(shell, chosen);
     Optional<String> named = variable(shell, "QUORATE_TENANT");
     if (namesContext) {
@@ -206,6 +224,11 @@ public final class ConnectionOptions {
         "user %s of tenant %s (context %s)"
             .formatted(chosen.username(), chosen.tenant(), chosen.name());
     signedIn = chosen;
+    isSystemByAccident =
+        chosen.staff()
+            && context == null
+            && selector(shell, "QUORATE_CONTEXT").isEmpty()
+            && choose(shell, Audience.DATA).filter(other -> !other.staff()).isPresent();
     withoutKeys = audience == Audience.DATA && chosen.staff() ? chosen : null;
     String trusted = trusted(shell, found);
     otherCa = Objects.equals(trusted, chosen.ca()) ? null : trusted;

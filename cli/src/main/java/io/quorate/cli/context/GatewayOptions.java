@@ -46,6 +46,11 @@ public class GatewayOptions extends ShellCommand {
         .run();
   }
 
+  /** See {@link ConnectionOptions#requireChosenTenant}. */
+  public void requireChosenTenant() {
+    connection.requireChosenTenant();
+  }
+
   /** Connects as staff. */
   public Admin admin() {
     return client(Audience.STAFF).admin();

@@ -22,6 +22,15 @@ public class TenantOption {
         : options.client(Audience.STAFF).identities(tenant);
   }
 
+  /** For a new credential, whose tenant must be no surprise. */
+  Identities issuing(GatewayOptions options) {
+    Identities identities = identities(options);
+    if (tenant == null) {
+      options.requireChosenTenant();
+    }
+    return identities;
+  }
+
   Admin admin(GatewayOptions options) {
     return tenant == null ? options.client().admin() : options.admin();
   }

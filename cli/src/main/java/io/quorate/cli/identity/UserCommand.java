@@ -88,7 +88,8 @@ public final class UserCommand extends CommandGroup {
       throws IOException {
     shell.warnIfIgnored(
         isService && passwordFile != null, "--password-file", "a service account has no password");
-    Identities users = user.identities(options);
+    // Of the built-in roles, only this one exists in both kinds of tenant.
+    Identities users = roles.contains("backup") ? user.issuing(options) : user.identities(options);
     UserInfo made =
         isService
             ? users.createServiceAccount(user.name, roles)
