@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "If all comparisons hold, the success requests run, otherwise the failure requests. They",
       "are applied atomically. A transaction can use any keys of the tenant. Exit code 6: a",
-      "comparison did not hold, and the failure requests, if there are any, only read.",
+      "comparison did not hold.",
       "",
       "A transaction is text, or the JSON of POST /v1/txn. The text has three parts, each of which",
       "may be empty and ends at an empty line: comparisons, success requests, failure requests.",
@@ -59,9 +59,8 @@ public final class TxnCommand extends ResultCommand {
           "The file, or - for standard input (default: standard input; a prompt at a terminal).")
   @Nullable String file;
 
-  @Option(
-      names = "--exit-code",
-      description = "Exit with 6 for a failed comparison also if the failure requests write.")
+  /** It changes nothing, because a failed comparison always sets the exit code. */
+  @Option(names = "--exit-code", hidden = true)
   boolean exitCode;
 
   @Override
@@ -75,8 +74,6 @@ public final class TxnCommand extends ResultCommand {
       shell.say("warning: value compares bytes, so 9 is above 10; use number to compare integers");
     }
     print(report.json(), json -> report.text());
-    return result.succeeded() || (report.hasWrites() && !exitCode)
-        ? ExitCode.OK
-        : ExitCode.CONFLICT;
+    return result.succeeded() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 }

@@ -18,7 +18,6 @@ import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.client.WriteResult;
 import io.quorate.proto.op.RangeDigest;
 import java.io.IOException;
-import java.util.stream.IntStream;
 
 /**
  * Formats a transaction's result as text or JSON. Results don't include their keys, so each one is
@@ -54,11 +53,6 @@ final class TxnReport {
       }
     }
     return false;
-  }
-
-  /** Whether the branch that ran has a request that does not only read. */
-  boolean hasWrites() {
-    return IntStream.range(0, operations.size()).anyMatch(i -> !name(i).matches("get|range"));
   }
 
   /** Returns the result in the format of the API's response. */

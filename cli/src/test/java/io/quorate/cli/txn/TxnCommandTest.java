@@ -75,13 +75,12 @@ class TxnCommandTest {
             get {order-7}/nothing: absent
             delete {order-7}/nothing: absent
             """);
-    assertThat(again.code()).isZero();
-    assertThat(cli.run("kv", "txn", file.toString(), "--exit-code").code()).isEqualTo(6);
+    assertThat(again.code()).isEqualTo(6);
     assertThat(gateway.store().text("{order-7}/payments")).isEqualTo("1");
   }
 
   @Test
-  void aFailedComparisonIsAConflictUnlessTheFailureRequestsWrite() {
+  void aFailedComparisonIsAConflict() {
     String lock = "exists(lock) = false\n\nput lock me\n\n";
 
     assertThat(cli.runWith(lock.getBytes(UTF_8), "kv", "txn").code()).isZero();
@@ -90,7 +89,7 @@ class TxnCommandTest {
     assertThat(holder.out()).as(holder.err()).contains("get lock: me");
     assertThat(holder.code()).isEqualTo(6);
     assertThat(cli.runWith((lock + "increment tries\n").getBytes(UTF_8), "kv", "txn").code())
-        .isZero();
+        .isEqualTo(6);
   }
 
   @Test
