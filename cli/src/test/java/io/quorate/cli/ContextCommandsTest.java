@@ -68,12 +68,16 @@ class ContextCommandsTest {
   }
 
   @Test
-  void anOperatorsKeyNeedsItsTenantToBeNamed() {
+  void aChangeOfRightsInSystemNeedsThatTenantToBeNamed() {
     login("default");
     login("system");
     for (String command :
         List.of(
-            "api-key create app --user admin", "user create app --role backup --service-account")) {
+            "api-key create app --user admin",
+            "user create app --role backup --service-account",
+            "user disable corp:ada",
+            "user password admin",
+            "session revoke admin")) {
       assertThat(cli.run(command.split(" ")).err())
           .contains("name the one that you mean with --tenant");
     }

@@ -107,9 +107,7 @@ public final class ConnectionOptions {
                     staff.url(), staff.ca() == null ? "" : " --ca " + Shell.quoted(staff.ca())));
   }
 
-  /**
-   * Fails before a user who believes to be in an application's tenant gets an operator's rights.
-   */
+  /** Fails before rights change in the tenant system, while the user may mean another one. */
   void requireChosenTenant() {
     UsageChecks.check(
         !isSystemByAccident,

@@ -56,7 +56,7 @@ public final class ApiKeyCommand extends CommandGroup {
           String expiresIn) {
     ApiKeyInfo made =
         tenant
-            .issuing(options)
+            .chosen(options)
             .createApiKey(name, user, roles == null ? List.of() : roles, expiresIn);
     options.print(made, key -> Objects.requireNonNullElse(key.apiKey(), key.id()));
   }

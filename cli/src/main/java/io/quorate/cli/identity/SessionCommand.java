@@ -52,7 +52,7 @@ public final class SessionCommand extends CommandGroup {
               paramLabel = "SESSION",
               description = "The session's id (default: all sessions of the user).")
           @Nullable String session) {
-    int ended = tenant.identities(options).endSessions(user, session);
+    int ended = tenant.chosen(options).endSessions(user, session);
     shell.say(ended == 1 ? "1 session ended" : ended + " sessions ended");
     options.awaitRevocation();
   }

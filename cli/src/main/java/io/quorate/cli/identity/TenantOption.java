@@ -22,8 +22,8 @@ public class TenantOption {
         : options.client(Audience.STAFF).identities(tenant);
   }
 
-  /** For a new credential, whose tenant must be no surprise. */
-  Identities issuing(GatewayOptions options) {
+  /** For a change of rights, whose tenant must be no surprise. */
+  Identities chosen(GatewayOptions options) {
     Identities identities = identities(options);
     if (tenant == null) {
       options.requireChosenTenant();

@@ -89,7 +89,7 @@ public final class UserCommand extends CommandGroup {
     shell.warnIfIgnored(
         isService && passwordFile != null, "--password-file", "a service account has no password");
     // Of the built-in roles, only this one exists in both kinds of tenant.
-    Identities users = roles.contains("backup") ? user.issuing(options) : user.identities(options);
+    Identities users = roles.contains("backup") ? user.chosen(options) : user.identities(options);
     UserInfo made =
         isService
             ? users.createServiceAccount(user.name, roles)
@@ -145,7 +145,7 @@ public final class UserCommand extends CommandGroup {
       @ArgGroup(multiplicity = "1") NewRoles wanted) {
     show(
         options,
-        user.identities(options).setRoles(user.name, wanted.isEmpty ? List.of() : wanted.roles));
+        user.chosen(options).setRoles(user.name, wanted.isEmpty ? List.of() : wanted.roles));
     options.awaitRevocation();
   }
 
@@ -158,7 +158,7 @@ public final class UserCommand extends CommandGroup {
       },
       footer = "  quorate user password ada")
   void password(@Mixin ResultOptions options, @Mixin UserArgument user) {
-    show(options, user.identities(options).resetPassword(user.name));
+    show(options, user.chosen(options).resetPassword(user.name));
     options.awaitRevocation();
   }
 
@@ -171,7 +171,7 @@ public final class UserCommand extends CommandGroup {
       },
       footer = {"  quorate user disable ada", "  quorate user disable corp:ada@example.com"})
   void disable(@Mixin ResultOptions options, @Mixin UserArgument user) {
-    show(options, user.identities(options).setDisabled(user.name, true));
+    show(options, user.chosen(options).setDisabled(user.name, true));
     options.awaitRevocation();
   }
 
@@ -180,7 +180,7 @@ public final class UserCommand extends CommandGroup {
       header = "Enable a disabled user.",
       footer = "  quorate user enable ada")
   void enable(@Mixin ResultOptions options, @Mixin UserArgument user) {
-    show(options, user.identities(options).setDisabled(user.name, false));
+    show(options, user.chosen(options).setDisabled(user.name, false));
   }
 
   @Command(
@@ -197,14 +197,14 @@ public final class UserCommand extends CommandGroup {
           "a user of an issuer can't be deleted here; use `quorate user disable` or `quorate user enable`");
     }
     if (dryRun.isRequested()) {
-      var _ = user.identities(options).user(user.name); // Fails for an unknown user.
+      var _ = user.chosen(options).user(user.name); // Fails for an unknown user.
     }
     dryRun.confirm(
         shell,
         confirmation,
         "This deletes user " + user.name + " and all API keys of that user.",
         user.name);
-    user.identities(options).deleteUser(user.name);
+    user.chosen(options).deleteUser(user.name);
     options.awaitRevocation();
   }
 

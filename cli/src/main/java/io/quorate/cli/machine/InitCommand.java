@@ -395,7 +395,8 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
           "\nThis cluster has the secrets of the lost machines. If those may be in other hands, run: quorate cluster rotate-secrets");
       shell.say(
           "When the machines have joined, and you have signed in as one of the old users, run: quorate user delete "
-              + user);
+              + user
+              + " --tenant system");
     }
   }
 
