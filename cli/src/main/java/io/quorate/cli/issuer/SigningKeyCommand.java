@@ -37,16 +37,14 @@ public final class SigningKeyCommand extends CommandGroup {
         "The new key is published before it signs, so that all verifiers know it. The old key",
         "verifies tokens for 12 more hours, until the last one has expired."
       },
-      footer = {
-        "  quorate signing-key rotate",
-        "  quorate signing-key rotate --revoke-old --publish-for 1m"
-      })
+      footer = {"  quorate signing-key rotate", "  quorate signing-key rotate --revoke-old"})
   void rotate(
       @Mixin ResultOptions options,
       @Option(
               names = "--publish-for",
               paramLabel = "TIME",
-              description = "How long the new key is published before it signs (default: 10m).")
+              description =
+                  "How long the new key is published before it signs (default: 10m, or 1s with --revoke-old).")
           @Nullable String publishFor,
       @Option(
               names = "--revoke-old",

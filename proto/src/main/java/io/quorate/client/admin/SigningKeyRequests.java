@@ -21,7 +21,8 @@ public interface SigningKeyRequests {
       status = 201)
   record RotateSigningKey(
       @Schema(
-              value = "How long it is published before it signs, from 1s to 7d; absent: 10m",
+              value =
+                  "How long it is published before it signs, from 1s to 7d; absent: 10m, or 1s with revoke_old",
               minimum = 1,
               format = Schema.TIME_SPAN)
           @Nullable String publishFor,

@@ -33,14 +33,20 @@ public final class SigningKeyRotation {
   public static SigningKeyRecord apply(
       RotateSigningKeyRequest request, CatalogTransaction catalog, MasterKeys masterKeys) {
     catalog.describe("signing_key.rotate", "signing-key");
-    long publishMs = request.getPublishMs() == 0 ? DEFAULT_PUBLISH_MS : request.getPublishMs();
+    long publishMs =
+        request.getPublishMs() != 0
+            ? request.getPublishMs()
+            : request.getRevokeOlder() ? LEAST_PUBLISH_MS : DEFAULT_PUBLISH_MS;
     if (publishMs < LEAST_PUBLISH_MS || publishMs > MOST_PUBLISH_MS) {
       throw invalid("publish_for must be from 1 second to 7 days");
     }
     List<SigningKeyRecord> present =
         catalog.list(CatalogKeys.SIGNING_KEYS, MAX_KEYS, SigningKeyRecord.parser());
     for (SigningKeyRecord key : present) {
-      if (SigningPeriods.beginMs(key) > catalog.nowMs()) {
+      if (SigningPeriods.beginMs(key) > catalog.nowMs() && request.getRevokeOlder()) {
+        // An intruder must not delay a revocation by a rotation of their own.
+        catalog.delete(CatalogKeys.signingKey(key.getKeyId()));
+      } else if (SigningPeriods.beginMs(key) > catalog.nowMs()) {
         throw conflict(
             "a key rotation is already in progress; the new key starts signing at "
                 + Instant.ofEpochMilli(SigningPeriods.beginMs(key)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.model.catalog.CatalogKeys;
@@ -12,6 +13,7 @@ import io.quorate.model.secret.MasterKeys;
 import io.quorate.storage.cluster.catalog.SigningKeys;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SigningKeyRotationTest {
@@ -75,5 +77,21 @@ class SigningKeyRotationTest {
   @Test
   void aKeyThatNobodyKnowsYetMustNotSign() {
     assertThatThrownBy(() -> rotate(999)).hasMessageContaining("1 second");
+  }
+
+  @Test
+  void aRevocationIsImmediateAndReplacesAPendingKey() {
+    var _ = rotate(TimeUnit.DAYS.toMillis(7));
+    var revocation =
+        RotateSigningKeyRequest.newBuilder()
+            .setRevokeOlder(true)
+            .setKey(SigningKeys.generate(0, MasterKeys.parse(MASTER_KEY)));
+
+    CatalogChanged changed =
+        catalog.change(
+            administration, CatalogChange.newBuilder().setRotateSigningKey(revocation).build());
+
+    assertThat(changed.getSigningKey().getSignsFromMs()).isEqualTo(MapCatalog.NOW_MS + 1_000);
+    assertThat(catalog.get(CatalogKeys.signingKey(KEY.getKeyId()))).isEmpty();
   }
 }
