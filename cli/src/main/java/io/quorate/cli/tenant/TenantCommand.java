@@ -123,7 +123,7 @@ public final class TenantCommand extends CommandGroup {
 
   @Command(
       name = "suspend",
-      header = "Stop serving a tenant; its data stays, but TTLs and leases run out.",
+      header = "Stop serving a tenant; its data and its leases stay.",
       footer = "  quorate tenant suspend acme")
   void suspend(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
     options.print(options.admin().suspendTenant(tenant.name), TenantCommand::state);

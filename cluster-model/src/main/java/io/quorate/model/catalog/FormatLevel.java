@@ -70,8 +70,8 @@ public enum FormatLevel {
 
   /**
    * Records of deleted users, reports of the servers' leases on the catalog, pauses of any tenant,
-   * large deletions as jobs, leases in backups, compactions for clients only, and tags on frames of
-   * writes.
+   * large deletions as jobs, leases in backups, compactions for clients only, leases that outlast a
+   * suspension, and tags on frames of writes.
    */
   SAFE_DEFAULTS(17);
 

@@ -531,7 +531,7 @@ final class Applier {
         postponed.add(storeKey);
       }
     }
-    LeaseTable.Ended ended = leases.expire(upToMs, expire.limit(), next);
+    LeaseTable.Ended ended = leases.expire(expire, stampMs, next);
     for (byte[] storeKey : postponed) {
       // The end of its lease may have deleted it, and an index row is written only once at a
       // revision.

@@ -369,14 +369,20 @@ public sealed interface Command {
    * @param limit the maximum number of keys with a TTL, and also of leases
    * @param isStamped whether the deletions have a time and an author; it needs the format level
    *     {@code AUTHORS}
+   * @param spared the tenants whose due leases begin their TTL again, because their holders can't
+   *     renew them. It needs {@code isStamped}, and the format level {@code SAFE_DEFAULTS}.
    */
-  record Expire(long upToMs, int limit, boolean isStamped) implements Command {
+  record Expire(long upToMs, int limit, boolean isStamped, List<Integer> spared)
+      implements Command {
     public Expire(long upToMs, int limit) {
-      this(upToMs, limit, false);
+      this(upToMs, limit, false, List.of());
     }
 
     public Expire {
-      if (upToMs < 0 || limit < 1 || limit > Limits.MAX_EXPIRE_STEP) {
+      if (upToMs < 0
+          || limit < 1
+          || limit > Limits.MAX_EXPIRE_STEP
+          || !(isStamped || spared.isEmpty())) {
         throw new IllegalArgumentException("an expiry up to " + upToMs + " of " + limit);
       }
     }

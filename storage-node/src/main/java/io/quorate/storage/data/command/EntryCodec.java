@@ -26,7 +26,7 @@ import java.util.List;
  * checkpoint (4) = previousIndex:varint previousChecksum:i64
  * transact   (5) = count:varint (key:bytes modRevision:varint){count}
  *                  count:varint (0 key:bytes value:bytes | 1 key:bytes){count}
- * expire     (6) = upToMs:varint limit:varint [1 (stamped)]
+ * expire     (6) = upToMs:varint limit:varint [1 (stamped) [count:varint sparedTenant:varint{count}]]
  * remove     (7) = tenant:varint limit:varint
  * raise      (8) = floor:varint certainUpTo:varint
  * keyspace   (9) = keyspace:varint revision:varint
@@ -116,7 +116,12 @@ public final class EntryCodec {
           case EXPIRE -> {
             Command.Expire expire = (Command.Expire) command;
             out.varint(expire.upToMs()).varint(expire.limit());
-            yield expire.isStamped() ? out.u8(1) : out;
+            if (expire.isStamped()) {
+              out.u8(1);
+            }
+            yield expire.spared().isEmpty()
+                ? out
+                : out.list(expire.spared(), (id, to) -> to.varint(id));
           }
           case REMOVE_TENANT -> {
             Command.RemoveTenant remove = (Command.RemoveTenant) command;
@@ -159,7 +164,8 @@ public final class EntryCodec {
                 new Command.Expire(
                     in.varint(),
                     in.boundedVarint("limit", Limits.MAX_EXPIRE_STEP),
-                    in.remaining() > 0 && in.peek() == 1 && in.flag());
+                    in.remaining() > 0 && in.peek() == 1 && in.flag(),
+                    in.remaining() == 0 ? List.of() : spared(in));
             case REMOVE_TENANT ->
                 new Command.RemoveTenant(
                     in.boundedVarint("tenant", Integer.MAX_VALUE),
@@ -171,6 +177,15 @@ public final class EntryCodec {
     } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
       throw new MalformedException("command " + kind + ": " + e.getMessage());
     }
+  }
+
+  private static List<Integer> spared(ByteReader in) {
+    List<Integer> tenants =
+        in.list("tenants", in.remaining(), id -> id.boundedVarint("tenant", Integer.MAX_VALUE));
+    if (tenants.isEmpty()) {
+      throw new MalformedException("an empty list of spared tenants");
+    }
+    return tenants;
   }
 
   private static Command assign(ByteReader in) {

@@ -5,6 +5,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.data.apply.GroupStateMachine;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,5 +50,10 @@ public interface Admission {
   default Outcome.@Nullable Refused refusalOfWrite(
       String groupId, Operation operation, GroupStateMachine machine) {
     return null;
+  }
+
+  /** The tenants whose clients can't renew their leases, or could not until a moment ago. */
+  default Stream<Integer> cannotRenew() {
+    return Stream.empty();
   }
 }

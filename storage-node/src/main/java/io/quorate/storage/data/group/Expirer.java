@@ -108,7 +108,7 @@ public final class Expirer implements AutoCloseable {
     // Timestamps are truncated to milliseconds, so only earlier ones have certainly passed.
     long upToMs = Math.max(0, clock.now().ms() - 1);
     int keys = group.work().isShared() ? sharedStep : Limits.MAX_EXPIRE_STEP;
-    Command step = new Command.Expire(upToMs, keys, group.hasAuthors());
+    Command step = new Command.Expire(upToMs, keys, group.hasAuthors(), group.sparedTenants());
     group
         .propose(step, work -> sharedStep = nextStep(keys, work))
         .whenComplete((result, error) -> {

@@ -567,6 +567,11 @@ public final class Group implements AutoCloseable {
     return admission.hasCatalog();
   }
 
+  /** The tenants whose leases in this group must not expire now. */
+  List<Integer> sparedTenants() {
+    return admission.cannotRenew().filter(tenantId -> machine.leases(tenantId) > 0).toList();
+  }
+
   boolean hasAuthors() {
     return admission.hasAuthors();
   }

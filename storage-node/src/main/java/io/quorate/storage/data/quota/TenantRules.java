@@ -1,5 +1,6 @@
 package io.quorate.storage.data.quota;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
@@ -19,7 +20,11 @@ import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.apply.state.UsageShare;
 import io.quorate.storage.data.group.Admission;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +42,14 @@ public final class TenantRules implements Admission {
    */
   private static final int GROWTH_PERCENT = 5;
 
+  /** The time that the clients of a resumed tenant get to renew their leases. */
+  private static final long RENEWAL_NANOS = 60_000_000_000L;
+
   private final UsageLedger ledger;
+
+  /** The suspended tenants, and until when the leases of resumed ones are spared. */
+  private final Map<Integer, OptionalLong> spared = new ConcurrentHashMap<>();
+
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile boolean hasCatalog;
   private volatile boolean hasEtcdApi;
@@ -56,6 +68,28 @@ public final class TenantRules implements Admission {
     hasCatalog = true;
   }
 
+  private void spareLeases(CatalogView view) {
+    long now = System.nanoTime();
+    spared.replaceAll((tenantId, until) ->
+        until.isEmpty() && suspension(tenant(tenantId)) == null
+            ? OptionalLong.of(now + RENEWAL_NANOS)
+            : until);
+    spared.values().removeIf(until -> until.orElse(now) - now < 0);
+    if (FormatLevel.SAFE_DEFAULTS.isActiveIn(view)) {
+      view.getTenantsList().stream()
+          .filter(tenant -> suspension(tenant) != null)
+          .forEach(tenant -> spared.put(tenant.getTenantId(), OptionalLong.empty()));
+    }
+  }
+
+  @Override
+  public Stream<Integer> cannotRenew() {
+    long now = System.nanoTime();
+    return spared.entrySet().stream()
+        .filter(tenant -> tenant.getValue().orElse(now) - now >= 0)
+        .map(Map.Entry::getKey);
+  }
+
   /** Applies the rules of the node's previous run. The cluster's level may be higher by now. */
   void recall(TenantDirectory learned) {
     tenants = learned;
@@ -65,6 +99,7 @@ public final class TenantRules implements Admission {
     hasKeyPurges = FormatLevel.LONG_RUNNING.isActiveIn(learned.view());
     hasTtlChanges = FormatLevel.OPERATIONS.isActiveIn(learned.view());
     keepsRequestIds = FormatLevel.OPERATIONS.isActiveIn(learned.view());
+    spareLeases(learned.view());
   }
 
   @Override

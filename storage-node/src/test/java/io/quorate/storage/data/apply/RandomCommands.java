@@ -72,7 +72,7 @@ public final class RandomCommands {
       return command;
     }
     if (command instanceof Command.Expire expire) {
-      return new Command.Expire(expire.upToMs(), expire.limit(), true);
+      return new Command.Expire(expire.upToMs(), expire.limit(), true, List.of());
     }
     VersionRules rules =
         new VersionRules(

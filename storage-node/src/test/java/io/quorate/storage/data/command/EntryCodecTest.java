@@ -86,6 +86,7 @@ class EntryCodecTest {
     samples.put(
         "compact-keyspace", List.of(new Command.CompactKeyspace(Keyspaces.ofTenant(7), 300)));
     samples.put("frame", List.of(new Command.Frame(7, BitSet.valueOf(new byte[] {5}))));
+    samples.put("expire-sparing", List.of(new Command.Expire(5, 3, true, List.of(7))));
     samples.put("limit-deletions", List.of(new Command.LimitDeletions(300, 100, true)));
     samples.put("raise-revision", List.of(new Command.RaiseRevision(1L << 50, 300)));
     ShardMove move = ShardMove.newBuilder().setMoveId(9).setTenantId(7).setLastShard(3).build();
@@ -130,7 +131,7 @@ class EntryCodecTest {
         List.of(
             new Command.Data(
                 new Operation.DeleteRange(7, 3, 2, key, nothing, 1_000), WriteContext.KEPT)));
-    samples.put("expire-stamped", List.of(new Command.Expire(STAMP_MS, 200, true)));
+    samples.put("expire-stamped", List.of(new Command.Expire(STAMP_MS, 200, true, List.of())));
     samples.put(
         "erase",
         Arrays.stream(Command.Erase.Step.values()).<Command>map(Command.Erase::new).toList());

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -404,5 +405,29 @@ class ExpirerTest {
     return read(
         new ReadOperation.Lease(
             GroupFixture.TENANT, 0, GroupFixture.EPOCH, leaseId, keys, LeaseKey.FIRST));
+  }
+
+  @Test
+  void aLeaseOutlastsItsTenantsSuspension() {
+    fixture.write(
+        grant(1), put("leased", new Lifetime(0, 1)), put("timed", Lifetime.ofTtl(TTL_MS)));
+    fixture.group.admitBy(
+        new Admission() {
+          @Override
+          public boolean hasAuthors() {
+            return true;
+          }
+
+          @Override
+          public Stream<Integer> cannotRenew() {
+            return Stream.of(GroupFixture.TENANT);
+          }
+        });
+    pass(10 * TTL_MS);
+    assertThat(List.of(exists("leased"), exists("timed"))).containsExactly(true, false);
+
+    fixture.group.admitBy(Admission.FREE);
+    pass(TTL_MS + 2);
+    assertThat(exists("leased")).isFalse();
   }
 }

@@ -145,7 +145,7 @@ class KeptVersionsTest {
                 List.of(new TxnStep.Put(bytes("k"), bytes("txn"), Lifetime.ofTtl(1_000))),
                 List.of())));
     group.stampMs += 2_000;
-    group.apply(new Command.Expire(Long.MAX_VALUE, 10, true));
+    group.apply(new Command.Expire(Long.MAX_VALUE, 10, true, List.of()));
 
     assertThat(recent("k"))
         .containsExactly(

@@ -339,4 +339,17 @@ class TenantRulesTest {
     assertThat(refusal(expire("a"))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
     assertThat(refusal(put("b", "4321"))).isNull();
   }
+
+  @Test
+  void aTenantsLeasesAreSparedDuringAndRightAfterItsDeletion() {
+    CatalogView.Builder view = CatalogView.newBuilder();
+    view.getClusterBuilder().setFormatLevel(FormatLevel.SAFE_DEFAULTS.number());
+    view.addTenantsBuilder().setTenantId(TENANT + 1);
+    TenantRecord.Builder tenant = view.addTenantsBuilder().setTenantId(TENANT);
+    for (long removeAtMs : new long[] {1, 0}) {
+      tenant.setRemoveAtMs(removeAtMs);
+      rules.learn(TenantDirectory.of(view.build()));
+      assertThat(rules.cannotRenew()).containsExactly(TENANT);
+    }
+  }
 }

@@ -9,6 +9,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -189,9 +190,12 @@ public final class LeaseTable {
    * Expires due leases and continues with ending ones. The first lease always gets a full deletion
    * step, whatever the limit.
    *
-   * @param limit the maximum number of leases; no further lease is started after this many keys
+   * @param step its limit is the maximum number of leases; no further lease is started after that
+   *     many keys
    */
-  public Ended expire(long upToMs, int limit, long revision) {
+  public Ended expire(Command.Expire step, long stampMs, long revision) {
+    long upToMs = Math.min(step.upToMs(), stampMs);
+    int limit = step.limit();
     int ended = 0;
     int keys = 0;
     while (ended < limit
@@ -199,8 +203,12 @@ public final class LeaseTable {
         && !byExpiry.isEmpty()
         && expiryOf(byExpiry.first()) <= upToMs) {
       LeaseRow lease = byExpiry.first();
-      keys += end(lease, revision);
       ended++;
+      if (!lease.isDraining() && step.spared().contains(lease.tenantId())) {
+        var _ = begin(lease, stampMs, revision);
+        continue;
+      }
+      keys += end(lease, revision);
       if (leases.containsKey(Name.of(lease))) {
         // The lease has more keys than one step deletes; the next step continues at a new revision.
         break;
