@@ -13,7 +13,7 @@ public final class ConsistencyOption {
       names = "--consistency",
       paramLabel = "LEVEL",
       description =
-          "linearizable (default) or snapshot. Both read one instant, and snapshot also states its time.")
+          "A scan always reads one instant. With snapshot instead of linearizable, it also states its time.")
   Level level = Level.LINEARIZABLE;
 
   public boolean isSnapshot() {
