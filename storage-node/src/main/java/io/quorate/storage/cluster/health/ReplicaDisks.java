@@ -1,6 +1,7 @@
 package io.quorate.storage.cluster.health;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
@@ -12,6 +13,7 @@ import io.quorate.storage.data.group.DeletionSpace;
 import io.quorate.storage.data.group.Group;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,17 +66,30 @@ public final class ReplicaDisks {
   private volatile boolean isActive;
   private volatile long ticks;
 
+  /**
+   * @param groups whose replicas serve on the node
+   * @param assigned also those whose replicas are still starting, and must then apply what they
+   *     have missed
+   */
   private record Report(
       NodeStatus status,
       long tick,
       Set<String> groups,
+      Set<String> assigned,
       DeletionSpace space,
       long aboveReserveBytes,
       long ownFreeBytes,
       boolean lacksRequestIdMemory) {
     Report confirmed(long atTick, long ownFreeBytesNow) {
       return new Report(
-          status, atTick, groups, space, aboveReserveBytes, ownFreeBytesNow, lacksRequestIdMemory);
+          status,
+          atTick,
+          groups,
+          assigned,
+          space,
+          aboveReserveBytes,
+          ownFreeBytesNow,
+          lacksRequestIdMemory);
     }
 
     /** The space above the reserve, less what this node has written since the report. */
@@ -135,7 +150,7 @@ public final class ReplicaDisks {
   public long aboveReserveBytes(String groupId) {
     DiskSpace own = disk.tightest();
     return reports.values().stream()
-        .filter(report -> report.groups().contains(groupId))
+        .filter(report -> report.assigned().contains(groupId))
         .mapToLong(Report::aboveReserveBytes)
         .reduce(own.freeBytes() - DiskSpace.reserveBytes(own.totalBytes()), Math::min);
   }
@@ -189,7 +204,7 @@ public final class ReplicaDisks {
     return new Measured(
         storeBytes,
         reports.values().stream()
-            .filter(report -> report.groups().contains(groupId))
+            .filter(report -> report.assigned().contains(groupId))
             .map(Report::space)
             .reduce(DeletionSpace.UNLIMITED, DeletionSpace::min),
         quorumBytes(groupId, voters, ownFreeBytes),
@@ -251,22 +266,30 @@ public final class ReplicaDisks {
     if (status == null) {
       LOG.debug("free disk space unknown node={}", nodeId, error);
     } else if (status.getDiskTotalBytes() > 0) {
-      reports.put(nodeId, reportOf(status, ticks));
+      reports.put(nodeId, reportOf(nodeId, status, ticks));
     }
   }
 
-  private Report reportOf(NodeStatus status, long tick) {
+  private Report reportOf(String nodeId, NodeStatus status, long tick) {
     Set<String> groups =
         status.getReplicasList().stream()
             .map(ReplicaStatus::getGroupId)
             .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
             .collect(Collectors.toSet());
+    Set<String> assigned = new HashSet<>(groups);
+    catalog.get().stream()
+        .flatMap(view -> view.getGroupsList().stream())
+        .filter(group -> group.getReplicasList().contains(nodeId))
+        .map(GroupRecord::getGroupId)
+        .forEach(assigned::add);
+    assigned.remove(CatalogKeys.GROUP);
     return new Report(
         status,
         tick,
         groups,
+        assigned,
         DiskSpace.spaceForDeletions(
-            status.getDiskFreeBytes(), status.getDiskTotalBytes(), groups.size()),
+            status.getDiskFreeBytes(), status.getDiskTotalBytes(), assigned.size()),
         status.getDiskFreeBytes() - DiskSpace.reserveBytes(status.getDiskTotalBytes()),
         disk.data().freeBytes(),
         status.getReplicasList().stream().anyMatch(ReplicaStatus::getLacksRequestIdMemory));

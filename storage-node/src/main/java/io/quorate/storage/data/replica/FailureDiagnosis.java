@@ -1,7 +1,9 @@
 package io.quorate.storage.data.replica;
 
+import com.google.common.base.Throwables;
 import io.quorate.internal.v1.Finding;
 import io.quorate.storage.data.apply.DivergenceException;
+import io.quorate.storage.data.apply.saving.DiskExhaustedException;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.replica.ReplicaState.Failed;
@@ -56,6 +58,14 @@ record FailureDiagnosis(String nodeId, RepairLimit repairs, DamageCounts damage)
       damage.found(FileKind.STORE);
       String message = group + "the store is damaged: " + cause.getMessage();
       return failed(Remedy.REBUILD, "store_failed", message, rebuild);
+    }
+    if (!served && Throwables.getRootCause(failure) instanceof DiskExhaustedException) {
+      // Its old snapshot and its log can be far larger than the group's current state.
+      return failed(
+          Remedy.REBUILD_OR_REPAIR,
+          "store_failed",
+          group + "the disk has no room for a store beside the snapshot and the log",
+          "Free some space. " + automatic + repair);
     }
     if (hasFailedFiles(failure)) {
       return failed(Remedy.REBUILD, "store_failed", group + failure.getMessage(), rebuild);

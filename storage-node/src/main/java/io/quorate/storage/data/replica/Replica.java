@@ -84,9 +84,10 @@ public final class Replica {
     return failed.finding();
   }
 
-  /** Whether only a copy from the other replicas brings it back. */
+  /** Whether it needs a copy from the other replicas. */
   boolean needsRepair() {
-    return state instanceof Failed failed && failed.remedy() == Remedy.REPAIR;
+    return state instanceof Failed failed
+        && (failed.remedy() == Remedy.REPAIR || failed.remedy() == Remedy.REBUILD_OR_REPAIR);
   }
 
   /** Resets the backoff of rebuilds, since a scrub has read the whole store without a failure. */
@@ -101,7 +102,7 @@ public final class Replica {
 
   private synchronized boolean beginRebuild() {
     if (state instanceof Failed failed
-        && failed.remedy() == Remedy.REBUILD
+        && (failed.remedy() == Remedy.REBUILD || failed.remedy() == Remedy.REBUILD_OR_REPAIR)
         && rebuilds.isDue(MonotonicClock.nowMs())) {
       LOG.info("group {}: replica is rebuilt from its snapshot and log", groupId);
       state = new Starting();

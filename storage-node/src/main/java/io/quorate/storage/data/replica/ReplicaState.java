@@ -33,6 +33,11 @@ public sealed interface ReplicaState {
     REBUILD,
     /** Its snapshot or log is damaged, so a job copies it again from the other replicas. */
     REPAIR,
+    /**
+     * Its rebuild does not fit on the disk, so the node retries it until a job has copied the
+     * replica.
+     */
+    REBUILD_OR_REPAIR,
     /** The cause may be a bug, which a new copy would hide. */
     OPERATOR
   }

@@ -26,6 +26,7 @@ final class ReplicaDisksTest {
       new HashMap<>(Map.of("n2", 900L, "n3", 900L, "n4", 900L));
   private final List<CompletableFuture<NodeStatus>> longPolls = new ArrayList<>();
   private String withoutMemory = "";
+  private String starting = "";
   private final ReplicaDisks disks =
       new ReplicaDisks(
           "n1",
@@ -51,10 +52,12 @@ final class ReplicaDisksTest {
         NodeStatus.newBuilder()
             .setDiskFreeBytes(freeMib.get(nodeId) * MIB)
             .setDiskTotalBytes(TOTAL);
-    status
-        .addReplicasBuilder()
-        .setGroupId("g1")
-        .setLacksRequestIdMemory(nodeId.equals(withoutMemory));
+    if (!nodeId.equals(starting)) {
+      status
+          .addReplicasBuilder()
+          .setGroupId("g1")
+          .setLacksRequestIdMemory(nodeId.equals(withoutMemory));
+    }
     return CompletableFuture.completedStage(status.build());
   }
 
@@ -70,6 +73,15 @@ final class ReplicaDisksTest {
       disks.tick(Map.of("g1", 0L));
     }
     return disks.isFull("g1");
+  }
+
+  @Test
+  void aReplicaThatIsStillStartingLimitsDeletionsAndJobs() {
+    freeMib.put("n2", 40L);
+    starting = "n2";
+    assertThat(isFullAfterSeconds(2)).isFalse();
+    assertThat(disks.spaceOf("g1").isDiskFull()).isTrue();
+    assertThat(disks.aboveReserveBytes("g1")).isNegative();
   }
 
   @Test

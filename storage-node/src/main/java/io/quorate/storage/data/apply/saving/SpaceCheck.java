@@ -4,7 +4,6 @@ import com.google.common.collect.Iterators;
 import io.quorate.storage.data.mvcc.MvccStore.KeySink;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.AbstractList;
 import java.util.Iterator;
@@ -48,7 +47,7 @@ final class SpaceCheck implements KeySink {
 
   static void require(BooleanSupplier isDiskExhausted) {
     if (isDiskExhausted.getAsBoolean()) {
-      throw new UncheckedIOException(new IOException("disk full; free some space and retry"));
+      throw new UncheckedIOException(new DiskExhaustedException());
     }
   }
 
