@@ -15,7 +15,10 @@ import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
 import io.quorate.client.admin.BackupRequests.GetBackup;
 import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.model.access.Principal;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -62,6 +65,8 @@ final class BackupCreateCommand extends ResultCommand {
     }
   }
 
+  private static final int MAX_ATTEMPTS = 3;
+
   @ArgGroup(multiplicity = "1")
   Scope scope;
 
@@ -84,7 +89,7 @@ final class BackupCreateCommand extends ResultCommand {
       throw CliException.usage("--try must wait for the backup; omit --no-wait");
     }
     Admin admin = admin();
-    JobInfo job = admin.call(scope.request(priority.name, keep));
+    JobInfo job = begin(admin);
     String backupId = BackupCommand.backupIdOf(job);
     if (waitOption.waits) {
       JobWait wait = new JobWait(shell, admin);
@@ -106,5 +111,23 @@ final class BackupCreateCommand extends ResultCommand {
       shell.say("error: " + job.description() + " failed: " + job.error());
     }
     return waitOption.waits ? ExitCode.CONFLICT : ExitCode.OK;
+  }
+
+  /** A schedule may begin a backup at any moment, such as right after a cluster's first write. */
+  private JobInfo begin(Admin admin) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return admin.call(scope.request(priority.name, keep));
+      } catch (QuorateException e) {
+        if (e.code() != ErrorCode.CHANGE_IN_PROGRESS
+            || !waitOption.waits
+            || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+        admin.call(new ListJobs()).stream()
+            .filter(job -> !job.hasEnded() && job.kind().equals("backup.create"))
+            .forEach(new JobWait(shell, admin)::untilEnded);
+      }
+    }
   }
 }
