@@ -27,6 +27,11 @@ public record ScheduledSubject(TenantRecord tenant, String group, BackupSchedule
             .map(ScheduledSubject::of));
   }
 
+  /**
+   * The prefix in the catalog of new tenants' first backups, which the cluster's schedule deletes.
+   */
+  public static final String FIRST_BACKUPS = CatalogKeys.scheduledBackups(0);
+
   /** The schedules that make backups. */
   public static Stream<ScheduledSubject> active(CatalogView view) {
     return all(view).filter(subject -> subject.tenant.getRemoveAtMs() == 0);

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,7 +108,9 @@ record BackupCleanup(
   private List<String> recorded(BackupWork work) {
     return work.hasCreator()
         ? records.manual(work).stream().map(ManualBackup::getBackupId).toList()
-        : records.scheduled(work).stream().map(ScheduledBackup::getBackupId).toList();
+        : Stream.concat(records.scheduled(work).stream(), records.firstOfTenants(work).stream())
+            .map(ScheduledBackup::getBackupId)
+            .toList();
   }
 
   private void deleteIfAbandoned(String backupId) {
@@ -158,7 +161,16 @@ record BackupCleanup(
     made.sort(Comparator.comparingLong(BackupCleanup::jobId).reversed());
     // The verified backup counts as the newest, also if a clock was set back.
     made.add(0, scheduled(work.getBackupId(), job.getStartedAtMs()));
-    return Retention.expired(made, schedule.get(), records.meta().clock().clusterTime()).stream()
+    List<ScheduledBackup> expired =
+        Retention.expired(made, schedule.get(), records.meta().clock().clusterTime());
+    made.removeAll(Set.copyOf(expired));
+    long oldestMs = made.stream().mapToLong(ScheduledBackup::getCreatedAtMs).min().orElseThrow();
+    Stream<ScheduledBackup> outlived =
+        records.firstOfTenants(work).stream()
+            .filter(first -> present.contains(first.getBackupId()))
+            .filter(first ->
+                first.getCreatedAtMs() >= copyBeganAtMs && first.getCreatedAtMs() < oldestMs);
+    return Stream.concat(expired.stream(), outlived)
         .map(ScheduledBackup::getBackupId)
         .limit(MAX_DELETED)
         .toList();

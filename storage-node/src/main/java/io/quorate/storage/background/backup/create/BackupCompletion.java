@@ -124,7 +124,7 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
         Instant.ofEpochMilli(job.getStartedAtMs()).toString(),
         work.getPartsList().stream().mapToLong(BackupPart::getKeys).sum(),
         parts.stream().mapToLong(BackupPart::getSizeBytes).sum(),
-        work.getKeep() > 0,
+        work.getKeep() > 0 || work.getIsFirst(),
         parts.stream().map(BackupCompletion::info).toList(),
         tenants
             .map(one ->

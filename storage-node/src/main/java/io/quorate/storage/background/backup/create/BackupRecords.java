@@ -6,6 +6,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ManualBackup;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.model.backup.ScheduledSubject;
+import io.quorate.model.catalog.BackupWorkKind;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
@@ -20,6 +21,13 @@ record BackupRecords(Group meta) {
   /** The backups that the schedule of a backup's tenant or group has made and not deleted. */
   List<ScheduledBackup> scheduled(BackupWork work) {
     return list(ScheduledSubject.recordsOf(work), ScheduledBackup.parser());
+  }
+
+  /** The first backups of new tenants, if this is a backup of the whole cluster. */
+  List<ScheduledBackup> firstOfTenants(BackupWork work) {
+    return BackupWorkKind.of(work) == BackupWorkKind.CLUSTER_BACKUP
+        ? list(ScheduledSubject.FIRST_BACKUPS, ScheduledBackup.parser())
+        : List.of();
   }
 
   /** The manual backups of a backup's tenant; for {@code system}, of the cluster and all groups. */

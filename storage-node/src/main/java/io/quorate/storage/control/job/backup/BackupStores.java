@@ -102,10 +102,13 @@ final class BackupStores {
       return;
     }
     String scheduled = ScheduledSubject.recordsOf(work);
-    deleted.forEach(backupId -> catalog.delete(scheduled + backupId));
-    if (work.getKeep() > 0 && work.hasCut()) {
+    for (String backupId : deleted) {
+      boolean isFirst = catalog.getBytes(ScheduledSubject.FIRST_BACKUPS + backupId).isPresent();
+      catalog.delete((isFirst ? ScheduledSubject.FIRST_BACKUPS : scheduled) + backupId);
+    }
+    if ((work.getKeep() > 0 || work.getIsFirst()) && work.hasCut()) {
       catalog.put(
-          scheduled + work.getBackupId(),
+          (work.getIsFirst() ? ScheduledSubject.FIRST_BACKUPS : scheduled) + work.getBackupId(),
           ScheduledBackup.newBuilder()
               .setBackupId(work.getBackupId())
               .setCreatedAtMs(startedAtMs)

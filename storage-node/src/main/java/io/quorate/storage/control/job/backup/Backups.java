@@ -88,7 +88,10 @@ final class Backups {
     if (!request.getGroup().isEmpty()) {
       work.addGroups(BackupWorks.NEWER);
     }
-    if (!request.getScheduled()) {
+    if (request.getIsFirst()) {
+      catalog.put(tenant.toBuilder().setFirstBackupAtMs(catalog.nowMs()).build());
+      work.setIsFirst(true);
+    } else if (!request.getScheduled()) {
       ManualBackups.begin(request, work, catalog);
     }
     return begin(job.setBackup(work), catalog);

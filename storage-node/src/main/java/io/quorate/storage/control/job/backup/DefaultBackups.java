@@ -13,6 +13,7 @@ import io.quorate.model.access.Principal;
 import io.quorate.model.backup.Takeovers;
 import io.quorate.model.catalog.CatalogKeys;
 import io.quorate.model.catalog.FormatLevel;
+import io.quorate.model.catalog.LostShards;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.platform.config.BackupConfig;
 import io.quorate.storage.platform.finding.Findings;
@@ -34,7 +35,12 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
           .setTrial(true)
           .build();
 
-  /** The default schedule or the first backup, if it is due. */
+  /**
+   * A new tenant's backup waits so long, since it would exclude the jobs that set the tenant up.
+   */
+  private static final long NEW_TENANT_MS = 5 * 60_000;
+
+  /** The default schedule, or the first backup of the cluster or of a new tenant, if it is due. */
   public Optional<CatalogChange.Builder> next(JobContext context) {
     if (!config.hasStore()
         || config.isReadOnly()
@@ -64,7 +70,38 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
                       .setTenant(Principal.SYSTEM_TENANT)
                       .setScheduled(true)));
     }
-    return Optional.empty();
+    return view.getTenantsList().stream()
+        .filter(tenant -> needsFirstBackup(tenant, context))
+        .findFirst()
+        .map(tenant ->
+            CatalogChange.newBuilder()
+                .setCreateBackup(
+                    CreateBackupRequest.newBuilder().setTenant(tenant.getName()).setIsFirst(true)));
+  }
+
+  /**
+   * A restore to a time starts from a backup that has the tenant, so the archive alone is no help.
+   */
+  private boolean needsFirstBackup(TenantRecord tenant, JobContext context) {
+    if (tenant.getLastBackupAtMs() > 0 || tenant.getShards() == 0 || view.getJobsCount() > 0) {
+      return false;
+    }
+    TenantRecord system = system(view);
+    return FormatLevel.SAFE_DEFAULTS.isActiveIn(view)
+        && system.hasBackupSchedule()
+        && system.getLastBackupAtMs() > 0
+        && system.getLastBackupAtMs() < tenant.getCreatedAtMs()
+        && !tenant.getSuspended()
+        && tenant.getRemoveAtMs() == 0
+        && tenant.getRestoredBy() == 0
+        && !LostShards.isDamaged(tenant)
+        && context.nowMs()
+            >= Math.max(
+                tenant.getCreatedAtMs() + NEW_TENANT_MS,
+                tenant.getFirstBackupAtMs() + ScheduledBackups.RETRY_MS)
+        && view.getRoutesList().stream()
+            .filter(route -> route.getTenantId() == tenant.getTenantId())
+            .allMatch(route -> context.states().isLed(route.getGroupId(), context.monotonicMs()));
   }
 
   /**

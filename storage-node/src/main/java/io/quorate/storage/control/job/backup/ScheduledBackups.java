@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 
 /** Starts the backups of schedules and their tests, and records their outcomes. */
 public final class ScheduledBackups {
-  private static final long RETRY_MS = 15 * 60_000;
+  static final long RETRY_MS = 15 * 60_000;
 
   private ScheduledBackups() {}
 

@@ -123,8 +123,30 @@ final class DefaultBackupsTest {
     system.setBackupScheduleDecided(true).setBackupSchedule(BackupSchedule.getDefaultInstance());
   }
 
+  @Test
+  void aTenantThatTheClustersBackupLacksGetsOneOfItsOwn() {
+    long minute = 60_000;
+    system.setBackupScheduleDecided(true).setLastBackupAtMs(50 * minute).getBackupScheduleBuilder();
+    view.addTenantsBuilder().setName("old").setShards(1).setCreatedAtMs(49 * minute);
+    TenantRecord.Builder tenant =
+        view.addTenantsBuilder().setName("new").setShards(1).setCreatedAtMs(60 * minute);
+    assertThat(next(64 * minute)).isEmpty();
+    assertThat(next(65 * minute).orElseThrow().getCreateBackup().getTenant()).isEqualTo("new");
+
+    tenant.setFirstBackupAtMs(65 * minute);
+    assertThat(next(79 * minute)).as("after a failure").isEmpty();
+    assertThat(next(80 * minute)).isPresent();
+
+    tenant.setLastBackupAtMs(80 * minute);
+    assertThat(next(100 * minute)).isEmpty();
+  }
+
   private Optional<CatalogChange.Builder> next() {
-    return backups().next(JobContexts.of(view.build(), new NodeStates(), Set.of(), 0, 0));
+    return next(0);
+  }
+
+  private Optional<CatalogChange.Builder> next(long nowMs) {
+    return backups().next(JobContexts.of(view.build(), new NodeStates(), Set.of(), nowMs, 0));
   }
 
   private Optional<String> finding() {
