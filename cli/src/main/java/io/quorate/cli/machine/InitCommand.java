@@ -392,7 +392,7 @@ public final class InitCommand extends ShellCommand implements Callable<Integer>
     printJoins(admin);
     if (!user.equals(ADMIN)) {
       shell.say(
-          "\nThis cluster has the secrets of the lost machines. If those may be in other hands, run: quorate cluster rotate-secrets");
+          "\nThis cluster has the secrets of the lost machines. If those may be in other hands, run: quorate cluster rotate-secrets --new-root");
       shell.say(
           "When the machines have joined, and you have signed in as one of the old users, run: quorate user delete "
               + user

@@ -49,6 +49,12 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
   boolean hasNewRoot;
 
   @Option(
+      names = "--keep-root",
+      description =
+          "Keep the clients' ca.pem, although a stolen node can then pose as a gateway. No recovery file must have leaked.")
+  boolean keepsRoot;
+
+  @Option(
       names = "--authority",
       paramLabel = "DIR",
       description = "A directory with ca.pem and ca.key of a new authority of your own.")
@@ -77,9 +83,6 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
   /** The machines to expel. */
   abstract List<String> expels();
 
-  /** Whether the operator has stated that no recovery file has leaked with them. */
-  abstract boolean keepsRoot();
-
   boolean replacesRoot() {
     return hasNewRoot || authority != null;
   }
@@ -88,7 +91,7 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(!hasNewRoot || authority == null, "give either --new-root or --authority");
     UsageChecks.check(
-        !keepsRoot() || !replacesRoot(), "--keep-root excludes --new-root and --authority");
+        !keepsRoot || !replacesRoot(), "--keep-root excludes --new-root and --authority");
     UsageChecks.check(machineTimeout.toSeconds() >= 1, "--machine-timeout must be at least 1s");
     RotationProgress progress;
     try (MachineFiles files = MachineFiles.open()) {
@@ -152,20 +155,9 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
     @Parameters(paramLabel = "MACHINE", arity = "1..*", description = "Their names.")
     List<String> names = new ArrayList<>();
 
-    @Option(
-        names = "--keep-root",
-        description =
-            "Keep the clients' ca.pem, although a stolen node can then pose as a gateway. No recovery file must have leaked.")
-    boolean keepsRoot;
-
     @Override
     List<String> expels() {
       return names.stream().distinct().toList();
-    }
-
-    @Override
-    boolean keepsRoot() {
-      return keepsRoot;
     }
   }
 
@@ -179,18 +171,13 @@ public abstract class RotationCommand extends GatewayOptions implements Callable
         "All users must sign in again, and API keys continue to work. Repeat it after an interruption."
       },
       footer = {
-        "  quorate cluster rotate-secrets --recovery-file /mnt/vault/quorate-recovery.json",
+        "  quorate cluster rotate-secrets --keep-root --recovery-file /mnt/vault/quorate-recovery.json",
         "  quorate cluster rotate-secrets --new-root --on-new-ca ./distribute-ca"
       })
   public static final class Rotate extends RotationCommand {
     @Override
     List<String> expels() {
       return List.of();
-    }
-
-    @Override
-    boolean keepsRoot() {
-      return false;
     }
   }
 }

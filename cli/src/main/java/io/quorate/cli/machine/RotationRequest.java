@@ -125,7 +125,12 @@ record RotationRequest(
         options.expels().stream()
             .filter(name -> find(name, all).map(RotationRequest::hadAuthority).orElse(true))
             .toList();
-    if (!suspects.isEmpty() && !options.keepsRoot() && files.trusts(usual.root().orElseThrow())) {
+    boolean keepsRootUnasked =
+        !options.keepsRoot && usual.root().isPresent() && files.trusts(usual.root().get());
+    if (keepsRootUnasked && options.expels().isEmpty()) {
+      throw CliException.conflict(
+          "clients would still trust the old authority; add --new-root, or --keep-root if no node's files and no recovery file can have leaked");
+    } else if (keepsRootUnasked && !suspects.isEmpty()) {
       throw CliException.conflict(
           suspects.stream().allMatch(name -> find(name, all).isPresent())
               ? String.join(", ", suspects)
@@ -151,11 +156,13 @@ record RotationRequest(
   /** It is on the first machine, or on one that has replaced it, which needs the recovery file. */
   private boolean mayHaveFirstPassword(List<MachineRecord> all) {
     long firstMs = all.stream().mapToLong(MachineRecord::getJoinedAtMs).min().orElse(0);
-    return options.expels().stream()
-        .anyMatch(name ->
-            find(name, all)
-                .map(each -> each.getHadRecoveryFile() || each.getJoinedAtMs() == firstMs)
-                .orElse(true));
+    // Without a name, the machine may be one that was lost or removed earlier.
+    return options.expels().isEmpty()
+        || options.expels().stream()
+            .anyMatch(name ->
+                find(name, all)
+                    .map(each -> each.getHadRecoveryFile() || each.getJoinedAtMs() == firstMs)
+                    .orElse(true));
   }
 
   private RotateSecrets request(RotationPlan plan, boolean isDryRun) {

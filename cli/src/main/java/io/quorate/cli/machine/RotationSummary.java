@@ -48,11 +48,9 @@ record RotationSummary(Shell shell, MachineFiles files, SecretsStatus status) {
       step(
           "Take %s out of your load balancers, DNS and clients, and out of the gateways' etcd.advertise_urls."
               .formatted(expelled));
-      step(
-          "Replace the backup store's credentials, Consul's token, and what clients have sent to "
-              + expelled
-              + "; see \"After a leak\" in docs/operating/ACCESS.md.");
     }
+    step(
+        "After a leak, replace the backup store's credentials, Consul's token, and what clients have sent to the affected machines; see \"After a leak\" in docs/operating/ACCESS.md.");
   }
 
   /** The job ends all sessions, and may reset passwords. */

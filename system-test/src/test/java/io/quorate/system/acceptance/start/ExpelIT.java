@@ -81,7 +81,7 @@ final class ExpelIT {
     assertThat(on("a", "quorate cluster nodes --json").orFail().out()).doesNotContain("\"d\"");
     assertThat(health()).contains("secrets_lagging").doesNotContain("recovery_file_outdated");
 
-    on("a", "quorate cluster rotate-secrets --yes --machine-timeout 25s").orFail();
+    on("a", "quorate cluster rotate-secrets --keep-root --yes --machine-timeout 25s").orFail();
     on("g", "systemctl enable --now quorate-gateway quorate-renew.timer; quorate machine renew")
         .orFail();
     assertThat(home.resolve("g/etc/quorate/master.key"))
@@ -105,7 +105,7 @@ final class ExpelIT {
   }
 
   private void replaceTheRoot(Path clientsCa) throws Exception {
-    String rotate = "quorate cluster rotate-secrets --yes --new-root";
+    String rotate = "quorate cluster rotate-secrets --keep-root --yes --new-root";
     assertThat(on("a", rotate).exitCode()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
     login(clientsCa).orFail();
 

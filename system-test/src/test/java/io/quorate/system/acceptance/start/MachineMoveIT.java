@@ -134,7 +134,8 @@ final class MachineMoveIT {
   void aMachineThatHasMissedNewSecretsMoves() throws Exception {
     join("b", "127.0.0.2", "both");
     on("b", STOP + " quorate-renew.timer").orFail();
-    on("a", "quorate cluster rotate-secrets --yes --machine-timeout 25s").orFail();
+    on("a", "quorate api-key create app --user admin --tenant default >../b/app.key").orFail();
+    on("a", "quorate cluster rotate-secrets --keep-root --yes --machine-timeout 25s").orFail();
 
     // An offline renewal starts no server, even after an edit of the address.
     on("b", "sed -i s/127.0.0.2:/127.0.0.3:/g etc/quorate/*.yaml").orFail();
@@ -146,13 +147,11 @@ final class MachineMoveIT {
       assertThat(home.resolve("b/etc/quorate/" + file))
           .hasSameTextualContentAs(home.resolve("a/etc/quorate/" + file));
     }
-    // The replacement has ended all sessions.
-    on(
-            "b",
-            "quorate login https://127.0.0.3:%s --ca etc/quorate/ca.pem --tenant default --user admin --password-file ../a/etc/quorate/default.password"
-                .formatted(ports.replaceFirst(" --port (\\d+).*", "$1")))
-        .orFail();
-    assertThat(on("b", "quorate kv get greeting").orFail().out()).contains("hello");
+    // The replacement has ended all sessions and the first passwords.
+    String get =
+        "QUORATE_TOKEN=$(cat app.key) quorate kv get greeting --url https://127.0.0.3:%s --ca etc/quorate/ca.pem"
+            .formatted(ports.replaceFirst(" --port (\\d+).*", "$1"));
+    assertThat(on("b", get).orFail().out()).contains("hello");
   }
 
   private String copyBeganAt(String machine) throws IOException {

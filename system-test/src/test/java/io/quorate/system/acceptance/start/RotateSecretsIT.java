@@ -42,7 +42,13 @@ final class RotateSecretsIT {
     Path key = home.resolve("a/etc/quorate/master.key");
     String oldKey = Files.readString(key).strip();
 
-    on("quorate cluster rotate-secrets --yes").orFail();
+    Path password = home.resolve("a/etc/quorate/admin.password");
+    String oldPassword = Files.readString(password);
+    assertThat(on("quorate cluster rotate-secrets --yes").err())
+        .contains("--new-root", "--keep-root");
+    on("quorate cluster rotate-secrets --keep-root --yes").orFail();
+
+    assertThat(password).content().isNotEqualTo(oldPassword);
 
     assertThat(key).content().doesNotContain(oldKey);
     assertThat(home.resolve("a/quorate-recovery.json"))
