@@ -369,8 +369,8 @@ public sealed interface Command {
    * @param limit the maximum number of keys with a TTL, and also of leases
    * @param isStamped whether the deletions have a time and an author; it needs the format level
    *     {@code AUTHORS}
-   * @param spared the tenants whose due leases begin their TTL again, because their holders can't
-   *     renew them. It needs {@code isStamped}, and the format level {@code SAFE_DEFAULTS}.
+   * @param spared the tenants whose due leases are extended, because their holders can't renew
+   *     them. It needs {@code isStamped}, and the format level {@code SAFE_DEFAULTS}.
    */
   record Expire(long upToMs, int limit, boolean isStamped, List<Integer> spared)
       implements Command {

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.UsageTotals;
+import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.catalog.TenantDirectory;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.platform.file.Checksums;
@@ -112,7 +113,10 @@ public final class LimitsFile {
     }
   }
 
-  /** Leaves out suspensions and lost shards: gateways enforce them by a catalog that is newer. */
+  /**
+   * Leaves out lost shards, which gateways enforce by a newer catalog. A suspension only spares
+   * leases.
+   */
   private static CatalogView limitsOf(TenantDirectory tenants) {
     CatalogView view = tenants.view();
     CatalogView.Builder kept = CatalogView.newBuilder();
@@ -122,6 +126,8 @@ public final class LimitsFile {
     for (TenantRecord tenant : view.getTenantsList()) {
       TenantRecord.Builder record =
           TenantRecord.newBuilder().setHistoryWindowMs(tenant.getHistoryWindowMs());
+      record.setSuspended(
+          TenantRules.isSuspended(tenant) && FormatLevel.SAFE_DEFAULTS.isActiveIn(view));
       if (tenant.getRates().getLeases() > 0) {
         record.getRatesBuilder().setLeases(tenant.getRates().getLeases());
       }

@@ -71,13 +71,13 @@ public final class TenantRules implements Admission {
   private void spareLeases(CatalogView view) {
     long now = System.nanoTime();
     spared.replaceAll((tenantId, until) ->
-        until.isEmpty() && suspension(tenant(tenantId)) == null
+        until.isEmpty() && !isSuspended(tenant(tenantId))
             ? OptionalLong.of(now + RENEWAL_NANOS)
             : until);
     spared.values().removeIf(until -> until.orElse(now) - now < 0);
     if (FormatLevel.SAFE_DEFAULTS.isActiveIn(view)) {
       view.getTenantsList().stream()
-          .filter(tenant -> suspension(tenant) != null)
+          .filter(TenantRules::isSuspended)
           .forEach(tenant -> spared.put(tenant.getTenantId(), OptionalLong.empty()));
     }
   }
@@ -131,8 +131,13 @@ public final class TenantRules implements Admission {
     return suspension(tenant(tenantId));
   }
 
-  private static @Nullable ErrorCode suspension(TenantRecord tenant) {
-    return tenant.getSuspended() || tenant.getRemoveAtMs() > 0 ? ErrorCode.TENANT_SUSPENDED : null;
+  static boolean isSuspended(TenantRecord tenant) {
+    return tenant.getSuspended() || tenant.getRemoveAtMs() > 0;
+  }
+
+  /** A suspension from the previous run may be over, and gateways enforce the current ones. */
+  private @Nullable ErrorCode suspension(TenantRecord tenant) {
+    return hasCatalog && isSuspended(tenant) ? ErrorCode.TENANT_SUSPENDED : null;
   }
 
   @Override

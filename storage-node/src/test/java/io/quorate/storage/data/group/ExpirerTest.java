@@ -427,7 +427,7 @@ class ExpirerTest {
     assertThat(List.of(exists("leased"), exists("timed"))).containsExactly(true, false);
 
     fixture.group.admitBy(Admission.FREE);
-    pass(TTL_MS + 2);
+    pass(60_002);
     assertThat(exists("leased")).isFalse();
   }
 }

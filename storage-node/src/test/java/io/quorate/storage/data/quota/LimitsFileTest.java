@@ -134,4 +134,17 @@ class LimitsFileTest {
       assertThat(rules.historyWindowMs(TENANT)).isZero();
     }
   }
+
+  @Test
+  void aDeletedTenantsLeasesAreSparedAfterARestart() {
+    CatalogView.Builder view = CatalogView.newBuilder();
+    view.getClusterBuilder().setClusterId("c").setFormatLevel(FormatLevel.SAFE_DEFAULTS.number());
+    view.addTenantsBuilder().setTenantId(TENANT).setRemoveAtMs(1);
+    previous.saveIfChanged(TenantDirectory.of(view.build()));
+
+    restart("c");
+
+    assertThat(rules.cannotRenew()).containsExactly(TENANT);
+    assertThat(rules.refusalOfRead(TENANT)).isNull();
+  }
 }

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class LeaseTable {
+  /** A suspended tenant's short leases must not keep its group busy. */
+  private static final long LEAST_EXTENSION_MS = 60_000;
+
   private final MvccStore store;
   private final KeyWriter writer;
   private final int capacity;
@@ -205,7 +208,7 @@ public final class LeaseTable {
       LeaseRow lease = byExpiry.first();
       ended++;
       if (!lease.isDraining() && step.spared().contains(lease.tenantId())) {
-        var _ = begin(lease, stampMs, revision);
+        write(lease.until(stampMs + Math.max(lease.ttlMs(), LEAST_EXTENSION_MS)), revision);
         continue;
       }
       keys += end(lease, revision);
