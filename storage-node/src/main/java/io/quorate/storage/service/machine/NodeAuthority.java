@@ -204,6 +204,6 @@ public final class NodeAuthority {
                 .formatted(first.getSubjectX500Principal().getName(), end),
             QuorateRoot.is(first)
                 ? "Run quorate cluster rotate-secrets --new-root, and give the clients the new ca.pem."
-                : "Run quorate cluster rotate-secrets. For an intermediate of your own, see \"Automatic renewals\" in docs/operating/ACCESS.md."));
+                : "Run quorate cluster rotate-secrets --keep-root. For an intermediate of your own, see \"Automatic renewals\" in docs/operating/ACCESS.md."));
   }
 }

@@ -31,7 +31,7 @@ public final class SecretsFindings {
           Findings.warning(
               "secrets_unfinished",
               "The replacement of the secrets was cancelled, so old ones are still accepted.",
-              "On a machine with a node, run quorate cluster rotate-secrets."));
+              "On a machine with a node, run quorate cluster rotate-secrets with --new-root or --keep-root."));
     }
     return findings;
   }

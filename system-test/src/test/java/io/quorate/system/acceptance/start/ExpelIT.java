@@ -105,7 +105,7 @@ final class ExpelIT {
   }
 
   private void replaceTheRoot(Path clientsCa) throws Exception {
-    String rotate = "quorate cluster rotate-secrets --keep-root --yes --new-root";
+    String rotate = "quorate cluster rotate-secrets --yes --new-root";
     assertThat(on("a", rotate).exitCode()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
     login(clientsCa).orFail();
 

@@ -41,7 +41,7 @@ public final class SigningKeyRotation {
       throw invalid("publish_for must be from 1 second to 7 days");
     }
     List<SigningKeyRecord> present =
-        catalog.list(CatalogKeys.SIGNING_KEYS, MAX_KEYS, SigningKeyRecord.parser());
+        catalog.list(CatalogKeys.SIGNING_KEYS, Integer.MAX_VALUE, SigningKeyRecord.parser());
     for (SigningKeyRecord key : present) {
       if (SigningPeriods.beginMs(key) > catalog.nowMs() && request.getRevokeOlder()) {
         // An intruder must not delay a revocation by a rotation of their own.
@@ -52,7 +52,7 @@ public final class SigningKeyRotation {
                 + Instant.ofEpochMilli(SigningPeriods.beginMs(key)));
       }
     }
-    if (present.size() == MAX_KEYS) {
+    if (present.size() >= MAX_KEYS && !request.getRevokeOlder()) {
       throw conflict(
           "the limit of "
               + MAX_KEYS

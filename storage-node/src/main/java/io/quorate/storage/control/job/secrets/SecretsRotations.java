@@ -111,7 +111,7 @@ public final class SecretsRotations implements JobKind {
   public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
     if (job.getSecrets().getReplacing()) {
       job.setWarning(
-          "the old secrets may still be accepted; to replace them, run: quorate cluster rotate-secrets");
+          "the old secrets may still be accepted; to replace them, run quorate cluster rotate-secrets with --new-root or --keep-root");
     }
     job.clearSecrets();
   }
