@@ -115,6 +115,7 @@ public final class FutureTimes {
         tenant.toBuilder()
             .setCreatedAtMs(within(0, tenant.getCreatedAtMs()))
             .setLastBackupAtMs(within(0, tenant.getLastBackupAtMs()))
+            .setFirstBackupAtMs(within(0, tenant.getFirstBackupAtMs()))
             .setRemoveAtMs(within(graceMs, tenant.getRemoveAtMs()))
             .setExpiresAtMs(within(RestoredCopies.KEPT_MS, tenant.getExpiresAtMs()));
     next.getVersionRuleStartsBuilderList()

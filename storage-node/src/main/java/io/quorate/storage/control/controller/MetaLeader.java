@@ -299,7 +299,8 @@ public final class MetaLeader {
                         catalog.tenants(),
                         context,
                         config.get().controller().parallelBackups(),
-                        tasks));
+                        tasks))
+            .or(() -> tasks.plan("back up a new tenant", () -> defaults.nextOfNewTenant(context)));
     checkedJobs = catalog.view().getJobsCount();
     nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
     return next;

@@ -40,7 +40,10 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
    */
   private static final long NEW_TENANT_MS = 5 * 60_000;
 
-  /** The default schedule, or the first backup of the cluster or of a new tenant, if it is due. */
+  /** From the start of an attempt, which a failing store can stall for a quarter of it. */
+  private static final long RETRY_MS = 60 * 60_000;
+
+  /** The default schedule or the first backup, if it is due. */
   public Optional<CatalogChange.Builder> next(JobContext context) {
     if (!config.hasStore()
         || config.isReadOnly()
@@ -70,6 +73,16 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
                       .setTenant(Principal.SYSTEM_TENANT)
                       .setScheduled(true)));
     }
+    return Optional.empty();
+  }
+
+  /**
+   * The first backup of a new tenant, if one is due. Schedules go first, and may make it needless.
+   */
+  public Optional<CatalogChange.Builder> nextOfNewTenant(JobContext context) {
+    if (!config.hasStore() || config.isReadOnly()) {
+      return Optional.empty();
+    }
     return view.getTenantsList().stream()
         .filter(tenant -> needsFirstBackup(tenant, context))
         .findFirst()
@@ -97,8 +110,7 @@ public record DefaultBackups(BackupConfig config, CatalogView view) {
         && !LostShards.isDamaged(tenant)
         && context.nowMs()
             >= Math.max(
-                tenant.getCreatedAtMs() + NEW_TENANT_MS,
-                tenant.getFirstBackupAtMs() + ScheduledBackups.RETRY_MS)
+                tenant.getCreatedAtMs() + NEW_TENANT_MS, tenant.getFirstBackupAtMs() + RETRY_MS)
         && view.getRoutesList().stream()
             .filter(route -> route.getTenantId() == tenant.getTenantId())
             .allMatch(route -> context.states().isLed(route.getGroupId(), context.monotonicMs()));

@@ -38,7 +38,10 @@ import java.util.stream.Stream;
 
 /** Starts the backups of schedules and their tests, and records their outcomes. */
 public final class ScheduledBackups {
-  static final long RETRY_MS = 15 * 60_000;
+  /**
+   * Otherwise nothing could be restored after a gap or a failed first backup until the next run.
+   */
+  private static final long RETRY_MS = 15 * 60_000;
 
   private ScheduledBackups() {}
 
@@ -88,8 +91,7 @@ public final class ScheduledBackups {
       return Optional.empty();
     }
     return ScheduledSubject.active(view)
-        .filter(due ->
-            isDue(due.schedule(), gapAtMs, context.nowMs()) || needsRetry(due, context.nowMs()))
+        .filter(due -> isDue(due.schedule(), gapAtMs, context.nowMs()))
         .filter(mayBegin)
         .filter(due -> !isDamaged(due, tenants))
         .filter(due ->
@@ -148,21 +150,22 @@ public final class ScheduledBackups {
         || (schedule.getLastAtMs() < gapAtMs && gapAtMs <= nowMs);
   }
 
-  /** Otherwise nothing could be restored from a gap or a failed first backup until the next run. */
-  private static boolean needsRetry(ScheduledSubject subject, long nowMs) {
-    BackupSchedule schedule = subject.schedule();
-    // A backup whose test has failed is complete, and more of them could fill the store.
-    return schedule.getFailed()
-        && subject.group().isEmpty()
-        && subject.tenant().getLastBackupAtMs() < schedule.getLastAtMs()
-        && nowMs - schedule.getLastAtMs() >= RETRY_MS;
-  }
-
-  /** Records the outcome of a scheduled backup, for alerts. */
+  /** Records the outcome of a scheduled backup, for alerts and for its repetition. */
   static void ended(JobRecord job, CatalogTransaction catalog) {
     BackupWork work = job.getBackup();
     if (work.getKeep() > 0) {
-      note(work.getTenant().getName(), work.getGroup(), !job.getResult().equals("ok"), catalog);
+      boolean failed = !job.getResult().equals("ok");
+      long retryAtMs = failed ? catalog.nowMs() + RETRY_MS : Long.MAX_VALUE;
+      var _ =
+          BackupSchedules.update(
+              work.getTenant().getName(),
+              work.getGroup(),
+              schedule ->
+                  schedule.toBuilder()
+                      .setFailed(failed)
+                      .setNextAtMs(Math.min(schedule.getNextAtMs(), retryAtMs))
+                      .build(),
+              catalog);
     } else if (work.getTrial() && !job.getError().isEmpty()) {
       note(work.getSource(), "", true, catalog);
     }

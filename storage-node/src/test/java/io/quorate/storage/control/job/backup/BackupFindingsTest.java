@@ -104,20 +104,6 @@ class BackupFindingsTest {
   }
 
   @Test
-  void aFailedBackupIsRepeatedUntilOneIsComplete() {
-    BackupSchedule.Builder schedule =
-        schedule("acme", 3, "g1").setNextAtMs(NOW + MINUTE).setFailed(true);
-    schedule.setLastAtMs(NOW - 14 * MINUTE);
-    assertThat(nextBackup(leading("g1", 0))).isEmpty();
-
-    schedule.setLastAtMs(NOW - 15 * MINUTE);
-    assertThat(nextBackup(leading("g1", 0))).isPresent();
-
-    view.getTenantsBuilder(0).setLastBackupAtMs(NOW - 15 * MINUTE);
-    assertThat(nextBackup(leading("g1", 0))).as("only its test has failed").isEmpty();
-  }
-
-  @Test
   void aTenantWithoutALeaderDoesNotBlockTheBackupsOfOthers() {
     schedule("stuck", 3, "g2").setLastAtMs(1);
     schedule("acme", 4, "g1").setLastAtMs(2);

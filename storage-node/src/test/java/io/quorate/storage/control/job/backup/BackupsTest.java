@@ -517,7 +517,7 @@ class BackupsTest {
 
   /** The alert and the backup after a gap in the archive depend on it. */
   @Test
-  void aChangedScheduleKeepsTheStateOfItsLastBackup() {
+  void aChangedScheduleKeepsTheStateOfItsLastBackup() throws InvalidProtocolBufferException {
     BackupSchedule daily =
         BackupSchedule.newBuilder().setCron("0 3 * * *").setTimeZone("UTC").setKeep(2).build();
     var _ = schedule(daily);
@@ -527,6 +527,9 @@ class BackupsTest {
                 .setCreateBackup(
                     CreateBackupRequest.newBuilder().setTenant("acme").setScheduled(true)));
     var _ = advance(job, BackupStep.newBuilder().setGroupId("g1").setError("backup_store_full"));
+    assertThat(tenant("acme").getBackupSchedule().getNextAtMs())
+        .as("its repetition")
+        .isEqualTo(MapCatalog.NOW_MS + 15 * 60_000);
 
     BackupSchedule changed = schedule(daily.toBuilder().setKeep(3).build()).getBackupSchedule();
     assertThat(changed.getKeep()).isEqualTo(3);

@@ -12,6 +12,7 @@ import io.quorate.model.access.Principal;
 import io.quorate.model.catalog.FormatLevel;
 import io.quorate.model.secret.MasterKeySource;
 import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobContexts;
 import io.quorate.storage.platform.config.BackupConfig;
 import java.nio.file.Path;
@@ -130,23 +131,28 @@ final class DefaultBackupsTest {
     view.addTenantsBuilder().setName("old").setShards(1).setCreatedAtMs(49 * minute);
     TenantRecord.Builder tenant =
         view.addTenantsBuilder().setName("new").setShards(1).setCreatedAtMs(60 * minute);
-    assertThat(next(64 * minute)).isEmpty();
-    assertThat(next(65 * minute).orElseThrow().getCreateBackup().getTenant()).isEqualTo("new");
+    assertThat(ofNewTenant(64 * minute)).isEmpty();
+    assertThat(ofNewTenant(65 * minute).orElseThrow().getCreateBackup().getTenant())
+        .isEqualTo("new");
 
     tenant.setFirstBackupAtMs(65 * minute);
-    assertThat(next(79 * minute)).as("after a failure").isEmpty();
-    assertThat(next(80 * minute)).isPresent();
+    assertThat(ofNewTenant(124 * minute)).as("after a failure").isEmpty();
+    assertThat(ofNewTenant(125 * minute)).isPresent();
 
-    tenant.setLastBackupAtMs(80 * minute);
-    assertThat(next(100 * minute)).isEmpty();
+    tenant.setLastBackupAtMs(125 * minute);
+    assertThat(ofNewTenant(200 * minute)).isEmpty();
   }
 
   private Optional<CatalogChange.Builder> next() {
-    return next(0);
+    return backups().next(context(0));
   }
 
-  private Optional<CatalogChange.Builder> next(long nowMs) {
-    return backups().next(JobContexts.of(view.build(), new NodeStates(), Set.of(), nowMs, 0));
+  private Optional<CatalogChange.Builder> ofNewTenant(long nowMs) {
+    return backups().nextOfNewTenant(context(nowMs));
+  }
+
+  private JobContext context(long nowMs) {
+    return JobContexts.of(view.build(), new NodeStates(), Set.of(), nowMs, 0);
   }
 
   private Optional<String> finding() {
