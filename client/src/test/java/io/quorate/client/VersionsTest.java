@@ -102,7 +102,8 @@ class VersionsTest {
     assertThat(client.kv().purgeAll().purged()).isZero();
     assertThat(server.requests())
         .extracting(ScriptedServer.Request::body)
-        .containsExactly(json("{'key':{'base64':'/w=='}}"), json("{'prefix':'k'}"), "{}");
+        .containsExactly(
+            json("{'key':{'base64':'/w=='}}"), json("{'prefix':'k'}"), json("{'all_keys':true}"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.EarlierVersions;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ExpectedError;
 import io.quorate.cli.SelectorOptions;
@@ -13,7 +14,6 @@ import io.quorate.cli.bulk.Conversion.Records;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.diff.DiffOption;
-import io.quorate.cli.kv.EarlierVersions;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Auth;
 import io.quorate.client.BulkAdvice;

@@ -3,6 +3,7 @@ package io.quorate.cli.kv;
 import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
+import io.quorate.cli.EarlierVersions;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;

@@ -1,8 +1,8 @@
 package io.quorate.cli.etcd.migrate;
 
 import io.quorate.cli.CliException;
+import io.quorate.cli.EarlierVersions;
 import io.quorate.cli.etcd.migrate.MigrationState.Parties;
-import io.quorate.cli.kv.EarlierVersions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;

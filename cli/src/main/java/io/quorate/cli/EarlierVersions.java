@@ -1,4 +1,4 @@
-package io.quorate.cli.kv;
+package io.quorate.cli;
 
 import io.quorate.client.QuorateClient;
 
